@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from mulin.core.gate import Viewer
-from mulin.core.notifications import hearing, kinds, queries
+from mulin.core.notifications import delivery_records, kinds, queries
 from mulin.core.notifications.models import Notification
 from mulin.core.people.models import Person
 
@@ -23,14 +23,16 @@ def waiting_for(person: Person, now: datetime) -> list[str]:
 def ring(person: Person, now: datetime) -> list[str]:
     """Tell her all that waits, and return it."""
     texts = waiting_for(person, now)
-    hearing.mark_pending_as_delivered(
+    delivery_records.mark_pending_as_delivered(
         Notification.objects.filter(person=person), outcome="told", by_ref="login:worker", now=now
     )
     return texts
 
 
 def ring_everybody(now: datetime) -> None:
-    hearing.mark_pending_as_delivered(Notification.objects.all(), outcome="told", by_ref="login:worker", now=now)
+    delivery_records.mark_pending_as_delivered(
+        Notification.objects.all(), outcome="told", by_ref="login:worker", now=now
+    )
 
 
 def read_call_list(worker: Viewer, now: datetime) -> list[tuple[str, str]]:

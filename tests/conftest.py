@@ -54,9 +54,9 @@ def _nothing_went_out(outbound: list[str]) -> Iterator[None]:
 @pytest.fixture(autouse=True)
 def _duty_is_asked_once(monkeypatch: pytest.MonkeyPatch) -> None:
     """Questions are counted without the one that is asked once a minute, whatever the minute."""
-    from mulin.portal import frame  # noqa: PLC0415 - settings first
+    from mulin.portal import context_processors  # noqa: PLC0415 - settings first
 
-    monkeypatch.setattr(frame, "DUTY_SECONDS", None)
+    monkeypatch.setattr(context_processors, "DUTY_SECONDS", None)
 
 
 @pytest.fixture(autouse=True)

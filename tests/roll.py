@@ -6,11 +6,11 @@ from dataclasses import dataclass
 from datetime import date
 
 from mulin.core.groups.models import Group, Membership
+from mulin.core.parsing.identity_numbers import compute_identity_check_digit
 from mulin.core.people import encryption, search
 from mulin.core.people.models import Household, IdentityNumber, Mark, Person
 from mulin.core.places.models import Place
-from mulin.core.places.normal import build_name_key
-from mulin.core.typed.identity_numbers import compute_identity_check_digit
+from mulin.core.places.normalization import build_name_key
 from tests.world import NOON, World
 
 DAY = date(2026, 6, 30)  # the day that ages are counted to: `lu` turns 80 on it, `gu` the day after

@@ -25,7 +25,7 @@ from mulin.apps.governance import entry_text as governance_entry_text
 from mulin.apps.mediation import entry_text as mediation_entry_text
 from mulin.apps.nearby import entry_text as nearby_entry_text
 from mulin.apps.press import entry_text as press_entry_text
-from mulin.apps.press import methods as press_methods
+from mulin.apps.press import working_methods as press_working_methods
 from mulin.apps.reports import entry_text as brief_entry_text
 from mulin.apps.sharing import entry_text as sharing_entry_text
 from mulin.apps.surveys import entry_text
@@ -68,7 +68,7 @@ NO_POLICY = {
     "records.Sealed": "reached only from a row that has a policy (a voice, a judgement)",
     "records.SealKey": "never shown; only the check of the sealed texts reads it",
     "records.Day": "the day's code is printed on the wall for everybody",
-    "records.Measured": "sums without a person; `core.measured` hides those of a few",
+    "records.Measured": "sums without a person; `core.indicators.queries` hides those of a few",
     "records.DayCorrection": "two days and who typed them, shown on the page of a record that has passed the gate",
     "records.Once": "form tokens; never shown",
     "records.Appraisal": "register numbers and who decided, shown to whoever sets rules",
@@ -77,7 +77,7 @@ NO_POLICY = {
     "records.Findable": "only narrows rows of other models, which have policies",
     "records.RetentionRule": "dated rules with their source; no person in them, shown to whoever runs the system",
     "places.Need": "names of everyday needs with their source, shown to everybody",
-    "places.Survey": "the ways of a map in one piece; only `places.walking` reads it",
+    "places.Survey": "the ways of a map in one piece; only `places.walking_network` reads it",
     "places.GridPlace": "reached only from its grid, which has a policy; a door is shown only through its own",
     "places.FormerHours": "the earlier opening hours of a public facility; never shown",
     "places.MapVersion": "a token that says whether the map changed",
@@ -193,7 +193,7 @@ def test_no_modules_import_each_other_in_a_circle() -> None:
     """Imports inside functions count, and those that only a type checker follows."""
     graph = grimp.build_graph("mulin", cache_dir=None)
     imported = {module: graph.find_modules_directly_imported_by(module) for module in graph.modules}
-    assert imported["mulin.core.submit"]
+    assert imported["mulin.core.web.submit"]
     TopologicalSorter(imported).prepare()  # its CycleError names the modules
 
 
@@ -357,7 +357,7 @@ def test_the_reference_lists_every_verb_of_the_register() -> None:
         *care_entry_text.SENTENCES,
         *press_entry_text.ENTRY_TEXTS,
     }
-    verbs |= press_methods.ENTRY_TEXTS.keys()
+    verbs |= press_working_methods.ENTRY_TEXTS.keys()
     verbs |= sharing_entry_text.ENTRY_TEXTS.keys()
     verbs |= {*associations.ENTRY_TEXTS, *lessons.ENTRY_TEXTS}
     verbs |= culture_entry_text.ENTRY_TEXTS.keys()

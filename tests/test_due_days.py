@@ -7,7 +7,7 @@ import re
 from django.apps import apps
 from django.db.models import DateField
 
-from mulin.core.records import owed
+from mulin.core.records import tasks
 
 DUE = re.compile(r"due|until|deadline|expir|ends|closes|next_|follow_on|_by$")
 UNWATCHED = {
@@ -49,11 +49,11 @@ def due_days() -> set[str]:
 
 
 def test_no_due_day_is_stored_that_nobody_registered() -> None:
-    covered = {name for kind in owed.list_task_types() for name in kind.covers}
+    covered = {name for kind in tasks.list_task_types() for name in kind.covers}
     assert due_days() - covered == set().union(*UNWATCHED.values())
 
 
 def test_kinds_cover_only_days_that_exist() -> None:
-    for name in (name for kind in owed.list_task_types() for name in kind.covers):
+    for name in (name for kind in tasks.list_task_types() for name in kind.covers):
         model, _dot, field = name.rpartition(".")
         assert isinstance(apps.get_model(model)._meta.get_field(field), DateField), name

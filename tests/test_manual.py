@@ -12,7 +12,7 @@ import pytest
 from django.utils import translation
 
 from mulin import __version__
-from mulin.core import menu
+from mulin.core.web import menu
 from tests.test_architecture import ROOT, links, prose
 
 DOCS = ROOT / "docs"

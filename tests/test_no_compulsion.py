@@ -11,12 +11,12 @@ UPLOADS = {"FileField", "ImageField", "PhotosField"}
 NEEDED = {
     "apps/culture/forms/lessons.py": "the form is for uploading a lesson's film or its captions",
     "apps/deliberation/forms/room.py": "reads a card's code; the number can be typed instead",
-    "apps/election/forms/opening.py": "the signed tally sheet, by which voters check a count",
+    "apps/election/forms/scheduling.py": "the signed tally sheet, by which voters check a count",
     "apps/nearby/forms/desk.py": "the form is for adding a photo to a facility",
     "apps/nearby/forms/map_files.py": "the form is for uploading a map",
     "apps/press/desk/home_photo.py": "the form is for adding a photo to the home page",
     "apps/press/forms/articles.py": "the form is for adding a photo to an article",
-    "apps/press/forms/methods.py": "a method card to import",
+    "apps/press/forms/working_methods.py": "a method card to import",
     "apps/sheets/forms/fills.py": "a superior's form to fill",
 }
 

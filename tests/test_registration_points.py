@@ -13,11 +13,11 @@ import pytest
 
 from mulin.core import events, gate
 from mulin.core.registry import DeprecatedList, Registry
-from mulin.portal.api import declaring
+from mulin.portal.api import endpoints
 from tests.test_architecture import ROOT, SOURCE, sources
 
 PAGE = ROOT / "docs" / "registration-points.md"
-OTHERWISE_NAMED = (events.subscribe, declaring.api_endpoint)  # the usual name for events, and a decorator
+OTHERWISE_NAMED = (events.subscribe, endpoints.api_endpoint)  # the usual name for events, and a decorator
 MUTATORS = frozenset(
     ["add", "append", "clear", "discard", "extend", "insert", "pop", "remove", "setdefault", "sort", "update"]
 )

@@ -6,9 +6,9 @@ from datetime import date
 from typing import Any
 
 from mulin.core.gate import SYSTEM
-from mulin.core.places import walking
+from mulin.core.places import walking_network
 from mulin.core.places.models import Facility, Kind, Place, Survey
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.engines import reach
 from tests.world import NOON
 
@@ -57,7 +57,7 @@ def survey() -> None:
     Survey.objects.create(
         source="走过一遍",
         ways=3,
-        data=walking.serialize_walking_network(raw),
+        data=walking_network.serialize_walking_network(raw),
         added_by=SYSTEM.ref,
         added_at=NOON,
         credit="© 试一试",
@@ -73,5 +73,5 @@ def build(community: Place) -> Place:
     facility("pharmacy", "桂花药店", 620, 45, hours="Mo-Fr 08:00-20:00", step_free="yes")
     facility("clinic", "卫生服务站", 1500)
     facility("canteen", "老年食堂", 450, step_free="no")
-    walking.invalidate_walking_map()
+    walking_network.invalidate_walking_map()
     return home

@@ -16,7 +16,7 @@ from mulin.core.people import search
 from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 
 NOON = datetime(2026, 3, 2, 4, 0, tzinfo=UTC)  # a Monday, 12:00 in Shanghai
 

@@ -11,7 +11,7 @@ from django.http import Http404
 from django.test import RequestFactory
 from django.urls import URLResolver, get_resolver
 
-from mulin.core.pages import View, declare_page_access, may_open_url
+from mulin.core.web.pages import View, declare_page_access, may_open_url
 from tests.access.tables import parse_roles
 from tests.access.town import ROLES, Town
 

@@ -7,7 +7,7 @@ from django.core.exceptions import EmptyResultSet
 
 from mulin.core.access.capabilities import ROLES
 from mulin.core.gate import Grant, Viewer
-from mulin.core.records import owed
+from mulin.core.records import tasks
 from tests.world import NOON
 
 PLACE, UNIT, LOGIN = "BG/ZZ/", "0123456789abcdef0123456789abcdef", "login:someone"
@@ -32,7 +32,7 @@ WHOLE_STREET = {
 }
 
 
-def is_narrowed(kind: owed.TaskType) -> bool:
+def is_narrowed(kind: tasks.TaskType) -> bool:
     try:
         _sql, values = kind.rows(VIEWER, NOON).query.sql_with_params()
     except EmptyResultSet:
@@ -42,4 +42,4 @@ def is_narrowed(kind: owed.TaskType) -> bool:
 
 @pytest.mark.django_db
 def test_only_tasks_of_the_whole_street_ignore_where_the_viewer_works() -> None:
-    assert {kind.name: kind.verb for kind in owed.list_task_types() if not is_narrowed(kind)} == WHOLE_STREET
+    assert {kind.name: kind.verb for kind in tasks.list_task_types() if not is_narrowed(kind)} == WHOLE_STREET

@@ -21,7 +21,7 @@ from mulin.core.gate import ANONYMOUS, SYSTEM, Viewer
 from mulin.core.groups.models import Group, Office
 from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Place
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 
 NOW = datetime(2026, 3, 2, 7, 0, tzinfo=ZoneInfo("Asia/Shanghai"))  # in UTC it is still the day before
 TODAY = date(2026, 3, 2)

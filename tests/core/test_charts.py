@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from mulin.core.charts import render_meter, render_sparkline, render_trend_chart
+from mulin.core.web.charts import render_meter, render_sparkline, render_trend_chart
 
 
 def test_a_trend_has_bars_and_lines_on_one_scale() -> None:

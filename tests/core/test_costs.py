@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from mulin.core import costs
+from mulin.core.parsing import amounts
 from mulin.core.refusals import Refusal
 
 
@@ -18,7 +18,7 @@ from mulin.core.refusals import Refusal
     ],
 )  # fmt: skip
 def test_a_line_is_read(line: str, name: str, yuan: int) -> None:
-    assert costs.parse_costed_options(f"{line}\n\n别的 1", 2_000_000)[0] == (name, yuan * 100)
+    assert amounts.parse_costed_options(f"{line}\n\n别的 1", 2_000_000)[0] == (name, yuan * 100)
 
 
 @pytest.mark.parametrize(
@@ -30,7 +30,7 @@ def test_a_line_is_read(line: str, name: str, yuan: int) -> None:
     ],
 )
 def test_a_house_number_is_not_taken_for_the_number_of_the_line(text: str, name: str) -> None:
-    assert costs.parse_costed_options(text, 2_000_000)[0][0] == name
+    assert amounts.parse_costed_options(text, 2_000_000)[0][0] == name
 
 
 @pytest.mark.parametrize(
@@ -44,4 +44,4 @@ def test_a_house_number_is_not_taken_for_the_number_of_the_line(text: str, name:
 )  # fmt: skip
 def test_what_could_be_misread_is_refused(line: str) -> None:
     with pytest.raises(Refusal, match=r"看不出|办不成"):
-        costs.parse_costed_options(f"{line}\n别的 1", 2_000_000)
+        amounts.parse_costed_options(f"{line}\n别的 1", 2_000_000)

@@ -14,11 +14,11 @@ from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
 import mulin
-from mulin.apps.voice.actions import answering, intake, matters
+from mulin.apps.voice.actions import intake, matters, unit_actions
 from mulin.core.access import actions as access
+from mulin.core.access.actor_names import get_access_log_field_labels
 from mulin.core.access.export_log import ExportLogMiddleware
 from mulin.core.access.models import Login, Look
-from mulin.core.access.naming import get_access_log_field_labels
 from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Person
 from mulin.core.records import checks
@@ -49,7 +49,7 @@ def logged() -> list[tuple[object, str, str]]:
 
 def test_downloads_are_made_only_by_the_function_that_takes_a_declaration(sources: dict[str, str]) -> None:
     makers = {name for name, text in sources.items() if "Content-Disposition" in text or "as_attachment" in text}
-    assert makers == {"core/exports.py", "core/access/export_log.py"}
+    assert makers == {"core/exports/disclosure.py", "core/access/export_log.py"}
 
 
 def test_pages_to_print_are_rendered_only_with_a_declaration(sources: dict[str, str]) -> None:
@@ -131,7 +131,9 @@ def test_exports_of_voices_name_their_speakers_once(world: World) -> None:
     )
     wording = {"title": "维修", "description": "维修", "category": "shared", "klass": "ordinary"}
     matters.open_matter(number=judged, ask=world.property, **wording, **acting)
-    answering.explain_cannot_be_done(number=judged, text="等拆迁", ground="征收公告", by=world.unit, now=timezone.now())
+    unit_actions.explain_cannot_be_done(
+        number=judged, text="等拆迁", ground="征收公告", by=world.unit, now=timezone.now()
+    )
     wang, li, worker = world.wang.uuid, world.li.uuid, signed_in("gh-worker", "worker", world.gh)
     slips = {"number": [first, second], "key": "run"}
     cases = [

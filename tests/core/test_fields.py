@@ -7,8 +7,8 @@ from datetime import date, time
 import pytest
 from django import forms
 
-from mulin.core.fields import ClockField, DayField, MomentField, PhoneField, WholeNumberField, YearField
-from mulin.core.typed import parse_typed_datetime
+from mulin.core.forms.fields import ClockField, DayField, MomentField, PhoneField, WholeNumberField, YearField
+from mulin.core.parsing import parse_typed_datetime
 
 
 class Everything(forms.Form):

@@ -7,7 +7,7 @@ import json
 from django.apps import apps
 
 from mulin.apps.surveys.models import SurveyAnswer
-from mulin.core.labels import get_model_by_stored_label, get_stored_label
+from mulin.core.db.labels import get_model_by_stored_label, get_stored_label
 from mulin.core.people import merging
 from tests.apps.surveys import surveys
 from tests.apps.surveys.test_surveys import say

@@ -7,8 +7,9 @@ from datetime import datetime
 import pytest
 from django.utils import timezone, translation
 
-from mulin.core import language, news
+from mulin.core.i18n import language
 from mulin.core.places.opening_hours_parser import translate_opening_hours
+from mulin.core.publications import news
 
 
 @pytest.mark.parametrize(

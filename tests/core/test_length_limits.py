@@ -12,7 +12,8 @@ from django.urls import get_resolver
 
 import mulin
 from mulin.apps.collective.rules import measures
-from mulin.core import costs, typed
+from mulin.core import parsing
+from mulin.core.parsing import amounts
 from mulin.core.people import phone
 from mulin.core.places import address
 from mulin.core.places.opening_hours_parser import parse_opening_hours
@@ -23,20 +24,20 @@ LONGEST_TEXT = 100_000  # an article, a pasted list or the outline of a place ma
 NO_TEXT = (forms.BooleanField, forms.ChoiceField, forms.FileField, forms.MultiValueField)
 READERS: tuple[Callable[[str], object], ...] = (
     *(
-        typed.parse_typed_date,
-        typed.parse_typed_datetime,
-        typed.parse_time_of_day,
-        typed.parse_birth_year,
-        typed.parse_int,
-        typed.parse_date_range,
+        parsing.parse_typed_date,
+        parsing.parse_typed_datetime,
+        parsing.parse_time_of_day,
+        parsing.parse_birth_year,
+        parsing.parse_int,
+        parsing.parse_date_range,
         phone.clean_phone_number,
     ),
     *(
-        typed.parse_money,
-        typed.parse_area,
-        typed.parse_percent,
-        typed.parse_counted_quantity,
-        costs.parse_amount,
+        parsing.parse_money,
+        parsing.parse_area,
+        parsing.parse_percent,
+        parsing.parse_counted_quantity,
+        amounts.parse_amount,
         measures.parse_percent_increase,
     ),
 )
@@ -95,13 +96,13 @@ def test_a_reader_refuses_a_long_text_unread(read: Callable[[str], object]) -> N
 
 def test_blanks_are_gone_before_a_grammar_sees_them() -> None:
     blanks = " " * 100_000
-    assert costs.parse_amount(f"1.2{blanks}万") == 1_200_000
-    assert costs.parse_costed_options(f"长凳{blanks}900\n坡道 300{blanks}元", 200_000) == [
+    assert amounts.parse_amount(f"1.2{blanks}万") == 1_200_000
+    assert amounts.parse_costed_options(f"长凳{blanks}900\n坡道 300{blanks}元", 200_000) == [
         ("长凳", 90_000),
         ("坡道", 30_000),
     ]
     with pytest.raises(Refusal, match="最多"):
-        costs.parse_costed_options("长凳" + " 9" * 100_000, 200_000)
+        amounts.parse_costed_options("长凳" + " 9" * 100_000, 200_000)
 
 
 def test_long_doors_and_hours_are_not_read() -> None:

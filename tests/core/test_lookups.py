@@ -3,7 +3,7 @@
 import pytest
 from django.db import connection
 
-from mulin.core.lookups import Below
+from mulin.core.db.lookups import Below
 from mulin.core.places.models import Kind, Place
 from tests.core.nouns import build
 

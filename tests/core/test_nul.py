@@ -8,7 +8,7 @@ from django.db import DataError
 from django.http import HttpRequest, HttpResponse
 from django.test import RequestFactory
 
-from mulin.core.pages import declare_page_access
+from mulin.core.web.pages import declare_page_access
 
 
 @declare_page_access(everybody=True, post=True, program=True)

@@ -14,7 +14,7 @@ from lxml import html
 from mulin.apps.collective.forms import RentIncreaseField
 from mulin.apps.collective.member_forms import SharesField
 from mulin.apps.nearby.forms.desk import HoursField
-from mulin.core.fields import AmountField, AreaField, ClockField, MomentField, PhoneField
+from mulin.core.forms.fields import AmountField, AreaField, ClockField, MomentField, PhoneField
 from mulin.core.places.fields import DoorField
 from tests.world import build
 

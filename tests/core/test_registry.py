@@ -8,11 +8,11 @@ from contextlib import ExitStack
 import pytest
 from django.apps import apps
 
-from mulin.core import pdf_response
-from mulin.core.meetings import beforehand
+from mulin.core.exports import pdf_response
+from mulin.core.meetings import pre_meeting_input
 from mulin.core.meetings.actions import transition
 from mulin.core.people import entry_text, search
-from mulin.core.records import owed
+from mulin.core.records import tasks
 from mulin.core.registry import Registry
 
 
@@ -65,9 +65,9 @@ def test_running_ready_again_adds_nothing_and_keeps_the_order() -> None:
 @pytest.mark.parametrize(
     ("former_list", "target", "register"),
     [
-        (owed.recusals, owed._recusals, owed.register_recusal),
+        (tasks.recusals, tasks._recusals, tasks.register_recusal),
         (transition.guards, transition._guards, transition.register_guard),
-        (beforehand.sources, beforehand._sources, beforehand.register),
+        (pre_meeting_input.sources, pre_meeting_input._sources, pre_meeting_input.register),
         (pdf_response.sees_badly, pdf_response._large_print_checks, pdf_response.register_large_print_check),
         (search.by_paper, search._number_lookups, search.register_number_lookup),
         (search.by_phone, search._phone_lookups, search.register_phone_lookup),

@@ -9,8 +9,8 @@ import pytest
 from django.utils import translation
 
 import mulin
-from mulin.core import retelling
-from mulin.core.retelling import translate_stored_text
+from mulin.core.i18n import stored_titles
+from mulin.core.i18n.stored_titles import translate_stored_text
 
 
 @pytest.mark.parametrize(
@@ -38,7 +38,7 @@ def test_every_form_is_still_written_somewhere() -> None:
     written = "".join(path.read_text("utf-8") for path in paths)
     parts = {
         part
-        for form in (*retelling.PHRASE_TEMPLATES, *retelling.FIXED_PHRASES)
+        for form in (*stored_titles.PHRASE_TEMPLATES, *stored_titles.FIXED_PHRASES)
         for part in re.split(r"%\(\w+\)s", form)
     }
     assert [part for part in parts if part not in written and not part.startswith("起的租金，")] == []

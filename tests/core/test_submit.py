@@ -8,7 +8,7 @@ from django.http import Http404, QueryDict
 
 from mulin.core.records.attachments import BadFile
 from mulin.core.refusals import Changed, Refusal
-from mulin.core.submit import refusal_as_form_error, update_form_version
+from mulin.core.web.submit import refusal_as_form_error, update_form_version
 
 
 class Letter(forms.Form):

@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from mulin.core import typed
+from mulin.core import parsing
 from mulin.core.refusals import Refusal
 
 DAYS = st.dates(date(1900, 1, 1), date(2100, 12, 31))
@@ -39,7 +39,7 @@ CHINESE = "〇一二三四五六七八九"
     ],
 )
 def test_the_ways_to_write_one_day(text: str) -> None:
-    assert typed.parse_typed_date(text) == date(2026, 11, 3)
+    assert parsing.parse_typed_date(text) == date(2026, 11, 3)
 
 
 @pytest.mark.parametrize(
@@ -65,7 +65,7 @@ def test_the_ways_to_write_one_day(text: str) -> None:
 )
 def test_what_is_no_single_day_is_asked_about(text: str, why: str) -> None:
     with pytest.raises(Refusal, match=why) as refused:
-        typed.parse_typed_date(text)
+        parsing.parse_typed_date(text)
     assert text.strip() in str(refused.value)
 
 
@@ -73,7 +73,7 @@ def test_what_is_no_single_day_is_asked_about(text: str, why: str) -> None:
 def test_a_day_written_in_any_way_is_that_day(day: date) -> None:
     by_hand = "".join(CHINESE[int(sign)] for sign in str(day.year)) + f"年{_counted(day.month)}月{_counted(day.day)}日"
     for text in (f"{day:%Y%m%d}", f"{day.year}.{day.month}.{day.day}", f"{day:%Y年%m月%d日}", by_hand):
-        assert typed.parse_typed_date(text) == day, text
+        assert parsing.parse_typed_date(text) == day, text
 
 
 def _counted(number: int) -> str:
@@ -104,28 +104,28 @@ def _counted(number: int) -> str:
     ],
 )
 def test_the_ways_to_write_one_moment(text: str, clock: time) -> None:
-    read = typed.parse_typed_datetime(text)
+    read = parsing.parse_typed_datetime(text)
     assert read == datetime.combine(date(2026, 11, 3), clock, tzinfo=timezone(timedelta(hours=8)))
-    assert read.tzinfo is typed.ZONE
+    assert read.tzinfo is parsing.ZONE
 
 
 def test_the_end_of_a_day_is_the_next_midnight() -> None:
-    assert typed.parse_typed_datetime("2026-11-03 24:00") == typed.parse_typed_datetime("2026-11-04 0:00")
+    assert parsing.parse_typed_datetime("2026-11-03 24:00") == parsing.parse_typed_datetime("2026-11-04 0:00")
 
 
 @pytest.mark.parametrize("text", ["8", "25:00", "上午12点", "晚上1点", "9:00-10:00", "0900-1000"])
 def test_a_time_that_could_be_two_is_asked_about(text: str) -> None:
     with pytest.raises(Refusal, match="看不懂时间"):
-        typed.parse_typed_datetime(f"2026-11-03 {text}")
+        parsing.parse_typed_datetime(f"2026-11-03 {text}")
 
 
 def test_a_time_alone() -> None:
-    assert [typed.parse_time_of_day(text) for text in ("8:05", "０８：０５", "0805", "8点5分", "八点零五分")] == [
+    assert [parsing.parse_time_of_day(text) for text in ("8:05", "０８：０５", "0805", "8点5分", "八点零五分")] == [
         time(8, 5)
     ] * 5
     for text in ("24:00", "8", "830", "上午20点", ""):
         with pytest.raises(Refusal):
-            typed.parse_time_of_day(text)
+            parsing.parse_time_of_day(text)
 
 
 @pytest.mark.parametrize(
@@ -133,32 +133,32 @@ def test_a_time_alone() -> None:
     ["1944", "1944年", "1944.3", "1944.10", "1944年3月", "194403", "19440305", "1944-3-5 0:00:00", "一九四四年三月生"],
 )
 def test_the_ways_to_write_a_year_of_birth(text: str) -> None:
-    assert typed.parse_birth_year(text) == 1944
+    assert parsing.parse_birth_year(text) == 1944
 
 
 @pytest.mark.parametrize("text", ["44", "44年", "82岁", "1944.13", "19440230", "13800001234", "330106194403051234", ""])
 def test_a_year_that_is_none_is_asked_about(text: str) -> None:
     with pytest.raises(Refusal):
-        typed.parse_birth_year(text)
+        parsing.parse_birth_year(text)
 
 
 def test_whole_numbers() -> None:
     written = {"１２": 12, "12。": 12, "12.0": 12, "1,200": 1200, "十二": 12, "一百零二": 102, "一百二": 120, "-3": -3}
-    assert {text: typed.parse_int(text) for text in written} == written
+    assert {text: parsing.parse_int(text) for text in written} == written
     for text in ("12.5", ".5", "1,20", "12人", "3 4", "10万", "1e3", "二三十", "十五六", ""):
         with pytest.raises(Refusal, match="整数"):
-            typed.parse_int(text)
+            parsing.parse_int(text)
 
 
 @given(st.text(max_size=30))
 def test_any_text_is_read_or_refused(text: str) -> None:
-    assert typed.normalize_input(typed.normalize_input(text)) == typed.normalize_input(text)
+    assert parsing.normalize_input(parsing.normalize_input(text)) == parsing.normalize_input(text)
     for read in (
-        typed.parse_typed_date,
-        typed.parse_typed_datetime,
-        typed.parse_time_of_day,
-        typed.parse_birth_year,
-        typed.parse_int,
+        parsing.parse_typed_date,
+        parsing.parse_typed_datetime,
+        parsing.parse_time_of_day,
+        parsing.parse_birth_year,
+        parsing.parse_int,
     ):
         with suppress(Refusal):
             read(text)

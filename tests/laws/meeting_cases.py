@@ -6,13 +6,13 @@ from dataclasses import replace
 from datetime import date, timedelta
 from unittest import mock
 
-from mulin.apps.deliberation.rules import speaking
+from mulin.apps.deliberation.rules import speaking_queue
 from mulin.apps.deliberation.rules.state import Room
 from mulin.apps.governance import queries
 from mulin.apps.governance.models import Demand
 from mulin.apps.governance.rules import compute_next_meeting_deadline
-from mulin.core.groups.serving import ServingMember
-from mulin.core.meetings.actions import reckoning
+from mulin.core.groups.office_holders import ServingMember
+from mulin.core.meetings.actions import deadlines
 from mulin.core.meetings.actions.eligibility import NoVote, require_eligible_voter
 from mulin.core.meetings.rules import AgendaItemState, Seat, compute_headcount_at, list_action_violations
 from mulin.core.meetings.rules.composition import list_roll_violations
@@ -49,15 +49,15 @@ def short_notice(reason, procedure):
 
 
 def material_days(days, procedure):
-    return str(DAY - timedelta(days)) <= reckoning.compute_material_deadline(procedure, START)
+    return str(DAY - timedelta(days)) <= deadlines.compute_material_deadline(procedure, START)
 
 
 def summary_days(days, procedure):
-    return str(DAY + timedelta(days)) <= reckoning.compute_minutes_deadline(procedure, START)
+    return str(DAY + timedelta(days)) <= deadlines.compute_minutes_deadline(procedure, START)
 
 
 def posting_days(days, procedure):
-    return DAY + timedelta(days) >= reckoning.compute_posting_period_end(procedure, START)
+    return DAY + timedelta(days) >= deadlines.compute_posting_period_end(procedure, START)
 
 
 def speech_seconds(seconds, procedure):
@@ -71,7 +71,9 @@ def speeches_each(count, procedure):
     room = Room()
     try:
         for n in range(count):
-            room = speaking.apply_speech_given(room, held, EntryData("spoken", "", "", START, fact | {"act": str(n)}))
+            room = speaking_queue.apply_speech_given(
+                room, held, EntryData("spoken", "", "", START, fact | {"act": str(n)})
+            )
     except Refusal:
         return False
     return True

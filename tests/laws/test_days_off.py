@@ -11,7 +11,7 @@ from django import forms
 from django.core.cache import cache
 from django.core.files.uploadedfile import SimpleUploadedFile
 
-from mulin.core.fields import DayField
+from mulin.core.forms.fields import DayField
 from mulin.core.gate import SYSTEM
 from mulin.core.records import calendar
 from mulin.core.records.models import CalendarDay

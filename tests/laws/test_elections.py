@@ -8,9 +8,9 @@ from datetime import timedelta
 import pytest
 from django.test import Client
 
-from mulin.apps.election.rules import ballots, preparing, voting
+from mulin.apps.election.rules import ballots, preparation, voting
+from mulin.apps.election.rules.defaults import SHIPPED
 from mulin.apps.election.rules.state import BallotFigures, ElectionState, Notice, Objection, Vote
-from mulin.apps.election.rules.usual import SHIPPED
 from mulin.core.meetings.actions.procedures import create_procedure_version
 from mulin.core.refusals import Refusal
 from mulin.engines import tally
@@ -38,7 +38,7 @@ def seats(n, code):
         "starts_at": NOW.isoformat(),
         "room": "",
     }
-    return passes(preparing.build_initial_election_state, fact)
+    return passes(preparation.build_initial_election_state, fact)
 
 
 def hung(days, code):
@@ -50,7 +50,7 @@ def list_in_time(days, code):
 
 
 def objects(days, code):
-    return passes(preparing.apply_list_objected, hung(days, code), {"on": str(TODAY)}, NOW)
+    return passes(preparation.apply_list_objected, hung(days, code), {"on": str(TODAY)}, NOW)
 
 
 def ruling_in_time(days, code):
@@ -72,7 +72,7 @@ def proposed(n, code):
         "woman": True,
         "kin": [],
     }
-    return passes(preparing.apply_candidate_nominated, state(code), fact, NOW)
+    return passes(preparation.apply_candidate_nominated, state(code), fact, NOW)
 
 
 def ballot(names, seats=5, vote=1):

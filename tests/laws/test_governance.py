@@ -7,12 +7,12 @@ from datetime import date, timedelta
 import pytest
 from django.db import transaction
 
-from mulin.apps.governance.actions import demands, mandates, reviews
+from mulin.apps.governance.actions import appraisals, demands, mandates
 from mulin.apps.governance.rules import compute_appraisal_grade
-from mulin.core.groups.serving import list_serving_members
+from mulin.core.groups.office_holders import list_serving_members
 from mulin.core.records.models import Thread
 from mulin.core.refusals import Refusal
-from mulin.portal.addresses import get_thread_link
+from mulin.portal.public_pages import get_thread_link
 from tests.apps.governance.bodies import ACTING, Sitting, person, supervisor
 from tests.core.nouns import TODAY, build, later
 from tests.laws.rule import Rule
@@ -23,7 +23,7 @@ def dismissed_after(times, town):
         chair = supervisor(town.gh)
         for n in range(times):
             sitting = Sitting(town.gh, "yearly_appraisal", "representative", 4, later(days=n - 2)).open(chair)
-            reviews.record_committee_ratings(
+            appraisals.record_committee_ratings(
                 votes={sitting.row.roll.get(capacity="committee"): (2, 0, 3)}, confirmed=True, **sitting.how
             )
         dismissed = not list_serving_members("committee", town.gh.path, TODAY)

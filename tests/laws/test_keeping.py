@@ -14,7 +14,8 @@ from mulin.core.meetings.models import Listed
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.records import appraisal, owed, retention
+from mulin.core.records import archive_disposal, retention
+from mulin.core.records import tasks as records_tasks
 from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.refusals import Refusal
 from tests.apps.governance.bodies import Sitting
@@ -58,7 +59,11 @@ RULES = [
 
 
 def tasks(viewer: Viewer) -> list[tuple[str, str]]:
-    return [(task.kind.name, task.text) for task in owed.list_open_tasks(viewer, now=DUE) if "/archives/" in task.url]
+    return [
+        (task.kind.name, task.text)
+        for task in records_tasks.list_open_tasks(viewer, now=DUE)
+        if "/archives/" in task.url
+    ]
 
 
 @pytest.mark.parametrize("rule", RULES, ids=str)
@@ -73,22 +78,22 @@ def test_due_archives_ask_for_a_list_and_then_for_a_second_person() -> None:
     world = build()
     other = replace(world.clerk, ref="login:other")
     answered(world, "灯坏了")
-    appraisal.record_due_archives(now=NOON)
+    archive_disposal.record_due_archives(now=NOON)
     assert not tasks(world.clerk)
-    appraisal.record_due_archives(now=DUE)
+    archive_disposal.record_due_archives(now=DUE)
     assert tasks(world.clerk) == [("records.appraise", str(WORDS.title))]
-    row = appraisal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
-    appraisal.record_due_archives(now=DUE)
+    row = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
+    archive_disposal.record_due_archives(now=DUE)
     assert (tasks(world.clerk), tasks(other)) == ([], [("records.approve", str(WORDS.title))])
-    appraisal.decide_disposal_list(row=row, agreed=True, by=other, now=DUE)
+    archive_disposal.decide_disposal_list(row=row, agreed=True, by=other, now=DUE)
     assert not tasks(other)
 
 
 def test_a_period_made_longer_saves_what_was_listed() -> None:
     world = build()
     answered(world, "灯坏了")
-    row = appraisal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
-    appraisal.decide_disposal_list(row=row, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE)
+    row = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
+    archive_disposal.decide_disposal_list(row=row, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE)
     assert may_set("voice.words", retention.FOREVER)
     night()
     assert "灯坏了" in texts()

@@ -7,10 +7,10 @@ from dataclasses import replace
 
 import pytest
 
-from mulin.apps.deliberation.paper.before import describe_speaking_rules
+from mulin.apps.deliberation.paper.pre_meeting import describe_speaking_rules
 from mulin.core.meetings.queries.procedures import get_procedure_in_force
-from mulin.core.meetings.rules.usual import COUNCIL, DEFAULT_PROCEDURES
-from mulin.core.meetings.rules.wording import list_procedure_figures
+from mulin.core.meetings.rules.procedure_text import list_procedure_figures
+from mulin.core.meetings.rules.shipped_procedures import COUNCIL, DEFAULT_PROCEDURES
 from tests.laws import meeting_cases
 from tests.laws.rule import Rule
 

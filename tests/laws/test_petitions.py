@@ -25,7 +25,7 @@ from mulin.core import gate
 from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.notifications.models import Notification
-from mulin.core.records import checks, owed
+from mulin.core.records import checks, tasks
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Sealed
 from mulin.core.records.writing import load_thread_entries
@@ -73,7 +73,7 @@ class Complaint:
     def due(self) -> list[int]:
         return [
             (task.due - to_local_date(NOON)).days
-            for task in owed.list_open_tasks(self.by, now=NOON)
+            for task in tasks.list_open_tasks(self.by, now=NOON)
             if task.key == self.number
         ]
 

@@ -8,9 +8,9 @@ from typing import Any
 import pytest
 from django.test import Client
 
-from mulin.apps.press.actions import permits, printing
+from mulin.apps.press.actions import issue_publishing, permits
 from mulin.apps.press.models import Permit
-from mulin.core.records import owed
+from mulin.core.records import tasks
 from mulin.core.refusals import Refusal
 from tests.apps.press.test_issues import SAID, begun, laid, published
 from tests.apps.press.test_taking_out import on_paper, printed
@@ -42,7 +42,7 @@ def entered(changes: dict[str, Any], world: World) -> bool:
 
 
 def due(world: World, name: str) -> list[date]:
-    return [task.due for task in owed.list_open_tasks(world.clerk, now=later(days=320)) if task.kind.name == name]
+    return [task.due for task in tasks.list_open_tasks(world.clerk, now=later(days=320)) if task.kind.name == name]
 
 
 def renewal_in_time(day: date, world: World) -> bool:
@@ -118,7 +118,7 @@ def test_nothing_is_printed_on_a_lapsed_permit_or_as_a_newspaper_it_is_not() -> 
     issue = laid(begun(world))
     for days, cause in ((2, "不能自称"), (3, "许可的情况变了")):
         with pytest.raises(Refusal, match=cause):
-            printing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=days))
+            issue_publishing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=days))
 
 
 def test_the_rule_whose_text_was_not_read_has_no_source() -> None:

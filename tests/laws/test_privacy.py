@@ -16,9 +16,10 @@ from mulin.apps.privacy.rules import QUESTIONS
 from mulin.core.access.actions import log_access
 from mulin.core.gate import Viewer
 from mulin.core.people import personal_data
-from mulin.core.people.actions import record_consent, rights
+from mulin.core.people.actions import data_requests, record_consent
 from mulin.core.people.models import Person
-from mulin.core.records import owed, retention
+from mulin.core.records import retention
+from mulin.core.records import tasks as records_tasks
 from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
@@ -51,7 +52,7 @@ def approve(row: Sheet, world: World, ref: str = "login:head") -> None:
 def tasks(viewer: Viewer) -> list[str]:
     return [
         task.kind.name
-        for task in owed.list_open_tasks(viewer, now=DECEMBER)
+        for task in records_tasks.list_open_tasks(viewer, now=DECEMBER)
         if task.kind.name.startswith(("privacy", "people"))
     ]
 
@@ -137,9 +138,9 @@ def test_an_audit_is_owed_until_it_is_filed(world: World) -> None:
 
 def test_a_request_waits_for_those_who_can_answer_it(world: World) -> None:
     asked = [
-        rights.create_data_request(person=world.wang, kind=kind, proof="known", by=world.worker, now=NOON)
+        data_requests.create_data_request(person=world.wang, kind=kind, proof="known", by=world.worker, now=NOON)
         for kind in ("copy", "erasure")
     ]
     assert [tasks(one).count("people.request") for one in (world.stranger, world.worker, world.clerk)] == [0, 1, 2]
-    rights.refuse_data_request(request=asked[0], reason="本人不要了", by=world.clerk, now=NOON)
+    data_requests.refuse_data_request(request=asked[0], reason="本人不要了", by=world.clerk, now=NOON)
     assert tasks(world.worker) == []

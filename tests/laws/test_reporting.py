@@ -14,7 +14,7 @@ from mulin.core import gate
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
-from mulin.core.records import owed
+from mulin.core.records import tasks
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
@@ -76,14 +76,14 @@ def test_it_stands_above_the_fields(world: World) -> None:
 def test_it_is_urgent_until_reported_and_then_stays_as_recorded(world: World) -> None:
     row = noted(world, key="twice")
     assert noted(world, key="twice") == row
-    [task] = owed.list_open_tasks(world.worker, now=NOON)
+    [task] = tasks.list_open_tasks(world.worker, now=NOON)
     assert (task.kind.urgent, task.due) == (True, to_local_date(NOON))
     with pytest.raises(Refusal, match="还没有到"):
         actions.record_report_made(
             uuid=row.uuid, authority="police", at=later(hours=1), text="张警官", by=world.worker, now=NOON
         )
     actions.record_report_made(uuid=row.uuid, authority="police", at=NOON, text="张警官", by=world.worker, now=NOON)
-    assert not owed.list_open_tasks(world.worker, now=NOON)
+    assert not tasks.list_open_tasks(world.worker, now=NOON)
     with pytest.raises(Refusal, match="已经有人"):
         actions.dismiss_mandatory_report(uuid=row.uuid, text="记错了", by=world.colleague, now=NOON)
     assert "张警官" in signed_in("gh-colleague", "worker", world.gh).get(task.url, follow=True).text
@@ -94,7 +94,7 @@ def test_who_noted_it_does_not_dismiss_it(world: World) -> None:
     with pytest.raises(Refusal, match="另一位"):
         actions.dismiss_mandatory_report(uuid=row.uuid, text="记重了", by=world.worker, now=NOON)
     actions.dismiss_mandatory_report(uuid=row.uuid, text="记重了", by=world.colleague, now=NOON)
-    assert not owed.list_open_tasks(world.worker, now=NOON)
+    assert not tasks.list_open_tasks(world.worker, now=NOON)
 
 
 def test_neither_the_household_nor_the_public_learns_what_was_noted(world: World) -> None:

@@ -11,13 +11,13 @@ from django.test import Client
 from django.urls import reverse
 
 from mulin.apps.timebank.actions import (
-    applying,
+    applications,
+    certificates,
     claims,
     helping,
-    proving,
-    redeeming,
-    reporting,
-    ruling,
+    redemptions,
+    rule_sets,
+    volunteer_system,
 )
 from mulin.apps.timebank.actions.helping import HelpPlan
 from mulin.apps.timebank.models import Holder
@@ -52,7 +52,7 @@ def passes(step: Callable[..., object], refusal: str, *first: object) -> Callabl
 
 def earn(world: World, pack: str = "") -> Holder:
     if pack:
-        ruling.adopt_rule_pack(pack=pack, starts_on=date(2026, 3, 3), by=world.clerk, now=NOON)
+        rule_sets.adopt_rule_pack(pack=pack, starts_on=date(2026, 3, 3), by=world.clerk, now=NOON)
     claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
     return Holder.objects.get()
 
@@ -72,26 +72,26 @@ def plan_risky(insurance: str, world: World) -> None:
 
 def redeem(pack: str, age: int, world: World) -> None:
     Person.objects.update(birth_year=NOW.year - age)
-    redeeming.redeem_hours(holder=earn(world, pack), minutes=60, by=world.worker, now=NOW)
+    redemptions.redeem_hours(holder=earn(world, pack), minutes=60, by=world.worker, now=NOW)
 
 
 def give_to_grandparent(pack: str, world: World) -> None:
     earn(world, pack)
-    row = applying.create_card_application(
+    row = applications.create_card_application(
         person=world.li, kind="gift", minutes=60, to=world.wang, relation="grandparent", by=world.worker, now=NOW
     )
-    applying.approve_card_application(row=row, by=world.colleague, now=NOW)
+    applications.approve_card_application(row=row, by=world.colleague, now=NOW)
 
 
 def help_in_changning(hours: int, world: World) -> None:
-    ruling.adopt_rule_pack(pack="changning", starts_on=date(2026, 3, 3), by=world.clerk, now=NOON)
+    rule_sets.adopt_rule_pack(pack="changning", starts_on=date(2026, 3, 3), by=world.clerk, now=NOON)
     claims.approve_help(row=confirmed(world, hours), by=world.colleague, now=NOW)
 
 
 def certified(kind: str, world: World) -> bool:
     if not Holder.objects.exists():
         earn(world)
-    proof = proving.issue_hours_certificate(person=world.li, year=NOW.year, by=world.worker, now=NOW)
+    proof = certificates.issue_hours_certificate(person=world.li, year=NOW.year, by=world.worker, now=NOW)
     return kind in Client().get("/hours/proof/", {"number": proof.number}).content.decode()
 
 
@@ -99,7 +99,7 @@ def reported(table_saved_on: date, world: World) -> bool:
     """The hours were approved on 4 March."""
     if not Holder.objects.exists():
         earn(world)
-    reporting.mark_hours_reported(before=table_saved_on, by=world.worker, now=NOW)
+    volunteer_system.mark_hours_reported(before=table_saved_on, by=world.worker, now=NOW)
     return not tasks(world.worker, "hours.report", NOW)
 
 

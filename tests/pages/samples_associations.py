@@ -8,10 +8,10 @@ from typing import Any
 
 from django.utils import timezone
 
-from mulin.apps.culture import films
+from mulin.apps.culture import recording_storage
 from mulin.apps.culture.actions import associations, lessons
 from mulin.apps.culture.models import Lesson
-from mulin.apps.culture.rules import filing
+from mulin.apps.culture.rules import associations as associations_rules
 from mulin.core.gate import Grant, Viewer
 from mulin.core.people import search
 from mulin.core.people.models import Person
@@ -34,10 +34,10 @@ def clubs_and_lessons() -> None:
     how: dict[str, Any] = {"by": ONE, "now": now}
     leader = Person.objects.create(name="周雅琴", name_key="周雅琴", place=place, place_path=place.path, added_at=now)
     search.index_person(leader)
-    terms = replace(filing.DEFAULT_REQUIREMENTS[filing.FILED], starts_on=today, members=1)
-    associations.set_filing_requirements(step=filing.FILED, terms=terms, **how)
+    terms = replace(associations_rules.DEFAULT_REQUIREMENTS[associations_rules.FILED], starts_on=today, members=1)
+    associations.set_filing_requirements(step=associations_rules.FILED, terms=terms, **how)
     row = associations.found_association(about=CHOIR, place=place, leader=leader, **how)
-    associations.record_association_filing(number=row.number, step=filing.FILED, papers=terms.papers, **how)
+    associations.record_association_filing(number=row.number, step=associations_rules.FILED, papers=terms.papers, **how)
     money.record_money_lines(
         row.thread, [money.MoneyLineInput("grant", 1000_00, today, incoming=True, what="街道的扶持金")], **how
     )
@@ -47,8 +47,8 @@ def clubs_and_lessons() -> None:
 
     words = lessons.LessonContent("在家量血压", "先坐下歇五分钟。\n# 怎么坐\n背靠着椅子，两脚放平。", "社区医生")
     out, draft = (lessons.create_lesson(words=words, place=place, **how) for _each in range(2))
-    films.get_recordings_folder().mkdir(parents=True, exist_ok=True)
-    (films.get_recordings_folder() / f"{'0' * 64}.mp3").write_bytes(b"ID3")
+    recording_storage.get_recordings_folder().mkdir(parents=True, exist_ok=True)
+    (recording_storage.get_recordings_folder() / f"{'0' * 64}.mp3").write_bytes(b"ID3")
     Lesson.objects.filter(pk__in=[out.pk, draft.pk]).update(sound=f"{'0' * 64}.mp3")
     lessons.submit_lesson_for_review(number=out.number, **how)
     lessons.publish_lesson(number=out.number, by=OTHER, now=now)

@@ -9,10 +9,10 @@ from typing import Any
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.care.actions import absence, emergency, near, pairing, visits
-from mulin.apps.care.actions.needing import AssessmentInput, HelperOffer, enlist_helper, record_assessment
+from mulin.apps.care.actions import absence, contacts, emergency, pairing, visits
+from mulin.apps.care.actions.assessments import AssessmentInput, HelperOffer, enlist_helper, record_assessment
 from mulin.apps.care.models import Contact, Emergency, FollowUp, Pair, Run, Visit
-from mulin.apps.care.queries.mine import derive_door_code
+from mulin.apps.care.queries.my_care import derive_door_code
 from mulin.core.access import actions as access
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login
@@ -86,11 +86,11 @@ def helped() -> None:
 def named() -> None:
     """Somebody is there for every door of 桂花新村, and was asked to get in touch; one door was opened at night."""
     now, place = timezone.now(), Place.objects.get(path="BG/GH/")
-    contact = near.appoint_contact(
+    contact = contacts.appoint_contact(
         place=place, role="worker", name="小桂", phone="000-12345678", hours="周一到周五", by=SYSTEM, now=now
     )
     wang = Person.objects.get(name="王桂芳")
-    near.create_contact_request(contact=contact, person=wang, by=SYSTEM, now=now)
+    contacts.create_contact_request(contact=contact, person=wang, by=SYSTEM, now=now)
     opener = Viewer(ref=f"login:{Login.objects.get(username='callback').uuid}", grants=(Grant("care.confirm"),))
     emergency.open_emergency_access(person=wang, reason="silent", by=opener, now=now)
 

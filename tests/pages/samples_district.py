@@ -9,7 +9,7 @@ from django.db.models import Model
 from django.utils import timezone
 
 from mulin.apps.reports.queries.overview import Period
-from mulin.project.district import reading
+from mulin.project.district import polling
 from mulin.project.district.fetching import PollResult
 from mulin.project.district.models import Alarm, MethodCard, Offer, Street
 from mulin.project.district.street import offers
@@ -25,7 +25,7 @@ def keep(street: MockStreet) -> None:
     months = [month.text for month in Period.ending_now(now, 2).months]
     query, parts = {"entry": "5", "last": months[1], "month": months[0]}, ("status", "history", "figures", "distances")
     answers = {part: street.answer(part, query) for part in (*parts, "methods")}
-    reading.store_poll_result(Street.objects.get(name=street.name), PollResult(**answers), now)
+    polling.store_poll_result(Street.objects.get(name=street.name), PollResult(**answers), now)
 
 
 @world
@@ -37,7 +37,7 @@ def streets() -> None:
         keep(one)
     first.days["2026-01-02"] = "ZZZZ-ZZZZ-ZZZZ"
     keep(first)
-    reading.store_poll_result(Street.objects.get(name=second.name), PollResult("refused"), now)
+    polling.store_poll_result(Street.objects.get(name=second.name), PollResult("refused"), now)
     offers.store_card_offer(file=card_file(), now=now)
 
 

@@ -8,11 +8,11 @@ from typing import Any
 from django.utils import timezone
 
 import tests.pages.samples_nearby  # noqa: F401  its ways are made first
-from mulin.apps.press.actions import signs
+from mulin.apps.press.actions import street_signs
 from mulin.apps.press.models import Sign
-from mulin.apps.press.queries.signs import SignPosition
+from mulin.apps.press.queries.street_signs import SignPosition
 from mulin.core.gate import SYSTEM
-from mulin.core.places import walking
+from mulin.core.places import walking_network
 from mulin.core.places.models import Facility, Place
 from tests import town
 from tests.pages.samples import not_a_page, page, world
@@ -23,12 +23,12 @@ from tests.pages.samples_voice import as_office, as_worker
 def a_sign_that_is_wrong() -> None:
     home, now, at = Place.objects.get(path="BG/GH/"), timezone.now(), town.at(700)
     spot = SignPosition(at["lon_e7"], at["lat_e7"], 90)
-    planned = signs.plan_street_sign(
+    planned = street_signs.plan_street_sign(
         place=home, kind="post", name="三幢门口", spot=spot, needs=["market", "clinic"], by=SYSTEM, now=now
     )
-    signs.record_sign_installed(sign=planned, by=SYSTEM, now=now)
+    street_signs.record_sign_installed(sign=planned, by=SYSTEM, now=now)
     Facility.objects.filter(need="clinic").update(name="桂花卫生服务站")
-    walking.invalidate_walking_map()
+    walking_network.invalidate_walking_map()
 
 
 def gh() -> Mapping[str, Any]:

@@ -11,12 +11,12 @@ from django.utils import timezone
 from PIL import Image
 
 from mulin.apps.nearby.actions import siting
-from mulin.apps.nearby.actions.coming import add_home_service
 from mulin.apps.nearby.actions.errands import add_errand, add_facility_photo
-from mulin.apps.nearby.actions.marks import add_map_correction
-from mulin.apps.nearby.actions.reports import report_facility_error
+from mulin.apps.nearby.actions.error_reports import report_facility_error
+from mulin.apps.nearby.actions.home_services import add_home_service
+from mulin.apps.nearby.actions.map_corrections import add_map_correction
 from mulin.apps.nearby.models import Errand, HomeService, MapFile, Picture, Study
-from mulin.apps.nearby.rules.rooms import ROOMS, WANTED, RoomPlanQuestion
+from mulin.apps.nearby.rules.room_plans import ROOMS, WANTED, RoomPlanQuestion
 from mulin.apps.nearby.rules.siting import ROOMS as CENTRE
 from mulin.apps.nearby.rules.siting import SITING, SitingQuestion
 from mulin.core.gate import ANONYMOUS, SYSTEM

@@ -8,7 +8,7 @@ from typing import Any
 
 from django.utils import timezone
 
-from mulin.apps.press.actions import issues, printing
+from mulin.apps.press.actions import issue_publishing, issues
 from mulin.apps.press.actions.issues import IssueSettings
 from mulin.apps.press.models import Issue, Permit, Slot
 from mulin.core.gate import SYSTEM
@@ -26,7 +26,7 @@ def two_issues() -> None:
         issue = issues.create_issue(place=Place.objects.get(path=place), shape=shape, by=SYSTEM, now=now)
         issues.lay_out_issue(uuid=issue.uuid, version=issue.version, now=now)
         if out:
-            printing.print_issue(uuid=issue.uuid, version=issue.version, by=SYSTEM, now=now)
+            issue_publishing.print_issue(uuid=issue.uuid, version=issue.version, by=SYSTEM, now=now)
 
 
 @world

@@ -9,9 +9,9 @@ from mulin.core.gate import SYSTEM
 from mulin.core.people.actions import add_person, create_delegation, merge_people, record_consent, record_departure
 from mulin.core.people.actions.mark_kinds import propose_mark_kind
 from mulin.core.people.actions.marks import add_resident_mark
-from mulin.core.people.actions.particulars import set_identity_number, update_particulars
+from mulin.core.people.actions.personal_details import set_identity_number, update_particulars
+from mulin.core.people.data_handovers import log_data_handover
 from mulin.core.people.guests import get_or_create_guest
-from mulin.core.people.handovers import log_data_handover
 from mulin.core.people.models import Mark, MarkKind, Person, Vacancy
 from mulin.core.places.models import Place
 from tests.pages.samples import not_a_page, page

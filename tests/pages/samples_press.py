@@ -8,9 +8,9 @@ from typing import Any
 
 from django.utils import timezone
 
-from mulin.apps.press.actions import photos, praising, reviewing, writing
+from mulin.apps.press.actions import article_review, articles, photos, praise
+from mulin.apps.press.actions.articles import ArticleContent
 from mulin.apps.press.actions.photos import PhotoDetails
-from mulin.apps.press.actions.writing import ArticleContent
 from mulin.apps.press.models import Article
 from mulin.apps.press.rules.blocks import Facts, Heading, LiveFigure, Paragraph, Picture, Points, Quote
 from mulin.core.gate import Grant, Viewer
@@ -64,25 +64,25 @@ def written() -> None:
         "gone": ("withdrawn", ArticleContent("写错了的一篇", (Paragraph("地方写错了。"),))),
     }
     for state, said in steps.values():
-        row = writing.create_article(said=ArticleContent(said.title, (), said.kind), place=place, by=WRITER, now=now)
+        row = articles.create_article(said=ArticleContent(said.title, (), said.kind), place=place, by=WRITER, now=now)
         if said.title == LIGHT:
             data = photo(size=(900, 600))
             photos.add_article_photo(
                 uuid=row.uuid, data=data, taken=PhotoDetails("一盏亮着的灯", "李敏"), by=WRITER, now=now
             )
-        writing.update_article_draft(uuid=row.uuid, said=said, based_on=1, by=WRITER, now=now)
-        reviewing.submit_article_for_review(uuid=row.uuid, by=WRITER, now=now)
+        articles.update_article_draft(uuid=row.uuid, said=said, based_on=1, by=WRITER, now=now)
+        article_review.submit_article_for_review(uuid=row.uuid, by=WRITER, now=now)
         if state == "draft":
-            reviewing.return_article_to_writer(uuid=row.uuid, note="请写上来了多少人", by=READER, now=now)
+            article_review.return_article_to_writer(uuid=row.uuid, note="请写上来了多少人", by=READER, now=now)
         elif state == "scheduled":
-            reviewing.approve_article(uuid=row.uuid, on=now + timedelta(days=3), by=READER, now=now)
+            article_review.approve_article(uuid=row.uuid, on=now + timedelta(days=3), by=READER, now=now)
         elif state != "review":
-            reviewing.approve_article(uuid=row.uuid, by=READER, now=now)
+            article_review.approve_article(uuid=row.uuid, by=READER, now=now)
         if state == "withdrawn":
-            reviewing.withdraw_article(uuid=row.uuid, why="地方写错了，重写了一篇。", by=READER, now=now)
+            article_review.withdraw_article(uuid=row.uuid, why="地方写错了，重写了一篇。", by=READER, now=now)
     row = Article.objects.get(title=LIGHT)
     right = ArticleContent(LIGHT, whole[:-1], deck="坏了两个月，一个下午修好", byline="李敏", section="邻里")
-    writing.correct_article(uuid=row.uuid, said=right, correction="最后一句多写了。", based_on=2, by=READER, now=now)
+    articles.correct_article(uuid=row.uuid, said=right, correction="最后一句多写了。", based_on=2, by=READER, now=now)
 
 
 @world
@@ -90,7 +90,7 @@ def praised() -> None:
     """A praise that waits for her yes."""
     now = timezone.now()
     good, her = ArticleContent("扫了一冬的雪", (Paragraph("天不亮就下楼。"),)), Person.objects.get(name="王桂芳")
-    praising.create_praise_article(voice=NUMBERS["running"], person=her, said=good, by=WRITER, now=now)
+    praise.create_praise_article(voice=NUMBERS["running"], person=her, said=good, by=WRITER, now=now)
 
 
 def of(title: str, **more: Any) -> Callable[[], Mapping[str, Any]]:

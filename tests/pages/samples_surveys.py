@@ -8,8 +8,8 @@ from typing import Any
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.surveys.actions import running
-from mulin.apps.surveys.actions.running import SurveyPlan
+from mulin.apps.surveys.actions import lifecycle
+from mulin.apps.surveys.actions.lifecycle import SurveyPlan
 from mulin.core.access.capabilities import ROLES
 from mulin.core.gate import Grant, Viewer
 from mulin.core.places.models import Place
@@ -38,11 +38,11 @@ def surveys_in_small() -> None:
         plan = SurveyPlan(
             f"您需要什么（{which}）", "定明年先办什么", place, today, today + timedelta(days=9), open_door=True
         )
-        made = running.create_survey(plan=plan, by=clerk, now=now)
+        made = lifecycle.create_survey(plan=plan, by=clerk, now=now)
         NUMBERS[which] = made.thread.number
         for asked in QUESTIONS:
-            running.add_survey_question(number=made.thread.number, asked=asked, by=clerk)
-    running.open_survey(number=NUMBERS["open"], by=clerk, now=now)
+            lifecycle.add_survey_question(number=made.thread.number, asked=asked, by=clerk)
+    lifecycle.open_survey(number=NUMBERS["open"], by=clerk, now=now)
     NUMBERS["done"] = finished(place, clerk, 60, questions=(*QUESTIONS, *LONG)).thread.number
     NUMBERS["closed"] = closed(place, clerk).thread.number
     NUMBERS["long"] = asked_of(place, clerk, 12, questions=LONG).thread.number

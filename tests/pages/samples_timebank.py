@@ -9,7 +9,7 @@ from typing import Any
 from django.utils import timezone
 
 from mulin import canon
-from mulin.apps.timebank.actions import applying, claims, helping, proving
+from mulin.apps.timebank.actions import applications, certificates, claims, helping
 from mulin.apps.timebank.actions.helping import HelpPlan
 from mulin.apps.timebank.models import Application, Clearing, Help, Proof
 from mulin.core.gate import SYSTEM, Grant, Viewer
@@ -49,11 +49,11 @@ def helps() -> None:
     for days, steps in ((5, 3), (4, 2), (3, 1), (2, 0)):
         help_given(wang, li, days, steps)
     help_given(li, wang, 1, 3)
-    proving.issue_hours_certificate(person=wang, year=now.year - (now.timetuple().tm_yday < 6), by=one, now=now)
+    certificates.issue_hours_certificate(person=wang, year=now.year - (now.timetuple().tm_yday < 6), by=one, now=now)
     helping.request_or_offer_help(person=wang, service="clinic", words="星期三上午", offers=False, by=one, now=now)
     for kind, to, relation in (("grant", None, ""), ("gift", li, "child")):
         ask = {"person": wang, "kind": kind, "to": to, "relation": relation, "words": "腿脚不便"}
-        applying.create_card_application(**ask, minutes=30, by=two, now=now)
+        applications.create_card_application(**ask, minutes=30, by=two, now=now)
     helping.request_or_offer_help(person=li, service="repairs", words="", offers=True, by=one, now=now)
 
 

@@ -14,10 +14,10 @@ from django.utils import timezone
 from mulin.apps.diary.actions import entries
 from mulin.apps.diary.actions.handover import hand_over_diary
 from mulin.apps.reports.models import Topic
-from mulin.apps.voice.actions import answering, categories, intake, matters, sheets
-from mulin.apps.voice.actions.answering import Photo
+from mulin.apps.voice.actions import categories, intake, matters, paper_forms, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.apps.voice.actions.whereabouts import ProblemLocation
+from mulin.apps.voice.actions.location import ProblemLocation
+from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.apps.voice.models import CallRequest, Commitment, Learnt, Route, Sheet
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login
@@ -70,9 +70,11 @@ def a_year_in_small() -> None:
             by=made.worker,
             now=now,
         )
-        answering.make_commitment(number=NUMBERS[which], what="周六前修好", due=due, by=made.unit, now=now, key=which)
+        unit_actions.make_commitment(
+            number=NUMBERS[which], what="周六前修好", due=due, by=made.unit, now=now, key=which
+        )
     for form in Sheet.Form.values:
-        sheets.create_paper_sheets(form=form, place=made.gh, copies=1, by=made.worker, now=now)
+        paper_forms.create_paper_sheets(form=form, place=made.gh, copies=1, by=made.worker, now=now)
     alike = intake.record_voice(by=made.worker, now=now, words=SAID["waiting"], channel="counter", place=made.door)
     topic = Topic.objects.create(
         rank=1,
@@ -115,8 +117,8 @@ def a_year_in_small() -> None:
     assert learnt.right_share == "89.1 %"
     duty = {"category": "green", "starts_on": to_local_date(now), "source": "物业服务合同", "set_by": made.clerk.ref}
     Route.objects.create(place=made.gh, place_path=made.gh.path, unit=made.property, set_at=now, **duty)
-    answering.request_call_to_speaker(number=NUMBERS["running"], text="问她周六在不在家", by=made.unit, now=now)
-    answering.deliver_commitment(
+    unit_actions.request_call_to_speaker(number=NUMBERS["running"], text="问她周六在不在家", by=made.unit, now=now)
+    unit_actions.deliver_commitment(
         number=NUMBERS["done"],
         commitment=Commitment.objects.get(matter__thread__number=NUMBERS["done"]).uuid,
         text="换了一段水管",

@@ -7,7 +7,7 @@ from functools import partial
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.culture.actions import cardless, planning, rolls, signing
+from mulin.apps.culture.actions import attendance, cardless, planning, sign_ups
 from mulin.apps.culture.actions.planning import ActivityDescription
 from mulin.apps.culture.models import Activity
 from mulin.core.access.actions import issue_neighbour_card
@@ -30,9 +30,9 @@ def activities() -> None:
     words = ActivityDescription(COURSE, "带上自己的手机和老花镜。")
     course = Class(gh, day=-4, seats=3, kept=1, dates=4, helpers=2, leader=people[0], words=words)
     course.sign(people[1], [people[2], "小孙女"], people[3])
-    signing.sign_up_helpers(order=1, people=[people[4]], **course.how())
+    sign_ups.sign_up_helpers(order=1, people=[people[4]], **course.how())
     course.draw()
-    rolls.record_attendance(order=1, came=[people[4], "路过的邻居"], number=course.number, by=SYSTEM, now=now)
+    attendance.record_attendance(order=1, came=[people[4], "路过的邻居"], number=course.number, by=SYSTEM, now=now)
     for name in (NAMES[4], "马兰"):
         said = {"name": name, "door": "3 幢 201", "phone": "00000001077"}
         cardless.sign_up_without_card(number=course.number, by=ANONYMOUS, now=now, **said)

@@ -6,7 +6,7 @@ from functools import partial
 
 from django.utils import timezone
 
-from mulin.apps.governance.actions import demands, mandates, reviews
+from mulin.apps.governance.actions import appraisals, demands, mandates
 from mulin.apps.governance.models import Demand, Mandate, Review
 from mulin.apps.mediation import actions as mediation
 from mulin.apps.mediation.models import Case
@@ -27,7 +27,7 @@ def self_government() -> None:
         place=place, subjects=["report"], record="记录本", starts_on=today, ends_on=today, by=SYSTEM, now=now
     )
     sitting = Sitting(place, "yearly_appraisal", "representative", 16, now).open(supervisor(place))
-    reviews.record_committee_ratings(
+    appraisals.record_committee_ratings(
         votes=dict.fromkeys(sitting.row.roll.filter(capacity="committee"), (12, 3, 1)), **sitting.how
     )
     acting = {"by": Viewer(ref=SYSTEM.ref, grants=(Grant("matter.open", place.path),)), "now": now}

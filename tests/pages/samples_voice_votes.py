@@ -7,7 +7,7 @@ from functools import partial
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.election.actions import boxes, candidates, counting, voters
+from mulin.apps.election.actions import ballot_boxes, candidates, counting, voters
 from mulin.apps.election.models import Election, Seat, Voter
 from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.gate import SYSTEM
@@ -34,8 +34,8 @@ def elections() -> None:
     voters.register_voters(people=[voter, "外出的人", "受托的人"], ground="hukou", **poll.how)
     away, holder = poll.row.voters.filter(person=None).values_list("uuid", flat=True)
     voters.record_proxy(voter=away, holder=holder, on=poll.today, **poll.how)
-    boxes.add_ballot_box(name="礼堂投票站", mobile=False, **poll.how)
-    boxes.add_ballot_box(name="流动票箱", mobile=True, **poll.how)
+    ballot_boxes.add_ballot_box(name="礼堂投票站", mobile=False, **poll.how)
+    ballot_boxes.add_ballot_box(name="流动票箱", mobile=True, **poll.how)
     poll.hang("list")
     voters.object_to_voter_list(person=voter, text="名单上漏了我的邻居", **poll.how)
 

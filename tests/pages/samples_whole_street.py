@@ -7,8 +7,8 @@ from functools import partial
 
 from django.utils import timezone
 
-from mulin.core import measuring
 from mulin.core.gate import SYSTEM
+from mulin.core.indicators import compute
 from mulin.core.people.actions import add_person
 from mulin.core.places.actions import add_place
 from mulin.core.places.models import Kind, Place
@@ -23,7 +23,7 @@ def distances() -> None:
     mapped = Place.objects.get(path="BG/GH/3/")
     for code in map(str, range(1101, 1111)):  # a figure of fewer than ten doors has no list
         add_place(parent=mapped, kind=Kind.DOOR, code=code, name=f"{code}室", by=SYSTEM, now=now)
-    measuring.store_monthly_indicators(now=now)
+    compute.store_monthly_indicators(now=now)
 
 
 page("distances")

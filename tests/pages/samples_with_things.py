@@ -7,10 +7,11 @@ from functools import partial
 
 from django.utils import timezone
 
-from mulin.apps.sharing.actions import boxes, cataloguing, lending, reserving, setup, stocktaking, waiting
+from mulin.apps.sharing.actions import boxes, cataloguing, lending, reservations, stocktaking, waiting_list
+from mulin.apps.sharing.actions import stations as stations_actions
 from mulin.apps.sharing.actions.cataloguing import ItemDetails
 from mulin.apps.sharing.models import Box, Item, Loan, Station
-from mulin.apps.timebank.actions import offering
+from mulin.apps.timebank.actions import skills
 from mulin.apps.timebank.models import Skill
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.models import Group
@@ -27,7 +28,7 @@ from tests.pages.samples_voice import as_worker
 def stations() -> None:
     how = {"by": SYSTEM, "now": timezone.now()}
     here, there = (
-        setup.open_lending_station(
+        stations_actions.open_lending_station(
             facility=facility(name, Place.objects.get(path=f"BG/{code}/")),
             group=Group.objects.get(key=f"{code}:committee"),
             **how,
@@ -47,19 +48,21 @@ def stations() -> None:
     for copy, days in ((other, 60), (book, 40)):
         lending.lend_copy(copy=copy, person=wang, station=here, by=SYSTEM, now=how["now"] - timedelta(days=days))
     lending.return_copy(copy=other, station=here, **how)
-    waiting.request_book(item=book.item, person=li, station=here, **how)
+    waiting_list.request_book(item=book.item, person=li, station=here, **how)
     day = timezone.localdate() + timedelta(days=2)
     for person in (wang, li):
-        reserving.reserve_item(
-            item=ladder.item, person=person, wish=reserving.RequestedPeriod(day, day, weeks=2), words="换灯", **how
+        reservations.reserve_item(
+            item=ladder.item, person=person, wish=reservations.RequestedPeriod(day, day, weeks=2), words="换灯", **how
         )
     boxes.create_book_box(station=here, target=there, fill=1, **how)
     stocktaking.record_stocktake_scans(station=here, scans=[other.barcode, "4711"], **how)
     cart = cataloguing.add_catalogue_item(facts=ItemDetails("手推车", "tool"), station=here, **how)
-    (promised,) = reserving.reserve_item(item=cart.item, person=wang, wish=reserving.RequestedPeriod(day, day), **how)
-    reserving.approve_reservation(loan=promised, **how)
+    (promised,) = reservations.reserve_item(
+        item=cart.item, person=wang, wish=reservations.RequestedPeriod(day, day), **how
+    )
+    reservations.approve_reservation(loan=promised, **how)
     cataloguing.update_copy(copy=cart, state="broken", barcode=cart.barcode, **how)  # a setback
-    offering.publish_skill(person=li, called="老李", service="repairs", words="收音机不响了找我", agreed=True, **how)
+    skills.publish_skill(person=li, called="老李", service="repairs", words="收音机不响了找我", agreed=True, **how)
 
 
 def of(model, **lookup):

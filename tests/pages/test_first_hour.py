@@ -18,7 +18,7 @@ from mulin.core.access.models import Login, SecondFactor
 from mulin.core.jobs.running import run_next_job
 from mulin.core.people.models import Person
 from mulin.core.records import checks
-from mulin.project.steward import create_or_reset_admin
+from mulin.project.create_admin import create_or_reset_admin
 from tests.core.access.signing import code, sign_in
 from tests.pages.test_journey import begin, carried, send
 from tests.world import photo

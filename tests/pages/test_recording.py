@@ -12,7 +12,7 @@ from django.utils import timezone
 from playwright.sync_api import Page, Playwright, expect
 from pytest_django.live_server_helper import LiveServer
 
-from mulin.apps.voice.actions import answering
+from mulin.apps.voice.actions import unit_actions
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.core.records import checks
@@ -91,8 +91,8 @@ def test_from_a_recording_to_a_solved_matter(phones: Phones) -> None:
     worker.get_by_role("button", name="受理", exact=True).click()
     worker.wait_for_url("**/desk/matter/**")
     unit = {"number": number, "by": world.unit, "now": timezone.now()}
-    answering.make_commitment(what="补好", due=to_local_date(timezone.now()) + timedelta(days=2), **unit)
-    answering.deliver_commitment(
+    unit_actions.make_commitment(what="补好", due=to_local_date(timezone.now()) + timedelta(days=2), **unit)
+    unit_actions.deliver_commitment(
         commitment=Commitment.objects.get().uuid, text="补好了", photos=[Photo(street.photo())], **unit
     )
 

@@ -17,7 +17,7 @@ from mulin.apps.voice.models import Round, Voice
 from mulin.core.meetings.models import Attendance
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.places.walking import load_walking_map
+from mulin.core.places.walking_network import load_walking_map
 from mulin.core.records.days import start_of_day, to_local_date
 from mulin.engines import reach
 

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 from django.test import Client
 
-from mulin.apps.culture.actions import places
+from mulin.apps.culture.actions import lottery
 from mulin.apps.culture.models import Activity
 from mulin.core.people.models import Person
 from mulin.core.records.days import record_missing_daily_checksums, to_local_date
@@ -61,9 +61,9 @@ def test_from_announcing_to_the_posted_draw(take_sign_ups: Any, presses: int, ti
     assert [row.person for row in course.sign_ups.filter(state="entered").order_by("pk")] == people
 
     closing, night, morning = at(2, 17), at(3, 0.1), at(3, 9)
-    places.advance_due_lotteries(now=closing)
+    lottery.advance_due_lotteries(now=closing)
     record_missing_daily_checksums(to_local_date(night), now=night)
-    places.advance_due_lotteries(now=night)
+    lottery.advance_due_lotteries(now=night)
     time_machine.move_to(morning)
     posting = Walk(signed_in("gh-colleague", "worker", world.gh))
     posting.follow("张贴抽签结果")

@@ -12,20 +12,22 @@ from django.test import Client
 
 from mulin.apps.care.models import Ask, Assessment, Contact, Helper, Pair, Visit
 from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
-from mulin.apps.surveys.actions import answers, changes, running, sampling, yearly
+from mulin.apps.surveys.actions import answers, editing, lifecycle, sampling, yearly
 from mulin.apps.surveys.actions.answers import FilledForm
 from mulin.apps.surveys.rules.questions import Question
 from mulin.apps.voice.actions import intake
-from mulin.core import jobs, measuring, news
+from mulin.core import jobs
 from mulin.core.gate import ANONYMOUS, SYSTEM
+from mulin.core.indicators import compute
 from mulin.core.jobs.running import run_next_job
 from mulin.core.people import actions as people
-from mulin.core.people import search, taking_part
+from mulin.core.people import participation, search
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility, Place
-from mulin.core.records import appendonly, checks, definitions, figures
+from mulin.core.publications import news
+from mulin.core.records import appendonly, checks, figures, indicator_definitions
 from mulin.core.records.days import record_daily_checksum, start_of_day, to_local_date
-from mulin.core.records.definitions import Aggregation, Observation, shift_month
+from mulin.core.records.indicator_definitions import Aggregation, Observation, shift_month
 from mulin.core.records.models import Measured, Thread
 from mulin.core.refusals import Refusal
 from mulin.project import nightly, verifying
@@ -57,7 +59,7 @@ def settle(path: str, many: int) -> None:
 
 
 def keep(month: date = MARCH, days: int = 0) -> None:
-    measuring.store_monthly_indicators(now=start_of_day(shift_month(month, 1)) + timedelta(days=days, hours=2))
+    compute.store_monthly_indicators(now=start_of_day(shift_month(month, 1)) + timedelta(days=days, hours=2))
 
 
 def page(key: str = "", place: str = "") -> str:
@@ -82,11 +84,11 @@ def probe(world: World):
         def count(_span):
             return [Observation(path, int(at < good), weight=1) for path, (good, n) in sums.items() for at in range(n)]
 
-        definitions.register(
-            definitions.IndicatorDefinition(key="probe", heading="voice", count=count, **words, **more)
+        indicator_definitions.register(
+            indicator_definitions.IndicatorDefinition(key="probe", heading="voice", count=count, **words, **more)
         )
 
-    with definitions._versions.override(clear=True):
+    with indicator_definitions._versions.override(clear=True):
         yield define
 
 
@@ -154,7 +156,7 @@ def begin(world: World, total: int = 300):
     sampling.announce_sampling_method(number=number, seed="一", total=total, fixed=False, by=world.clerk, now=NOON)
     record_daily_checksum(to_local_date(NOON), now=later(days=1))
     sampling.draw_survey_sample(number=number, by=world.clerk, now=later(days=1))
-    return running.open_survey(number=number, by=world.clerk, now=later(days=1))
+    return lifecycle.open_survey(number=number, by=world.clerk, now=later(days=1))
 
 
 def ask(world: World) -> None:
@@ -183,7 +185,7 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
     keep()
     again = recount.Recount(MARCH).sums
     assert recount.of(Measured.objects.all()) == again
-    every = definitions.list_indicators_in_force(MARCH)
+    every = indicator_definitions.list_indicators_in_force(MARCH)
     assert [one.key for one in every if not 0 < again[one.key, "BG/"][0] < again[one.key, "BG/"][1]] == []
 
     good, n = again["answered", "BG/"]
@@ -215,8 +217,8 @@ def test_the_rows_tell_the_rounds_of_one_case_apart(probe) -> None:
     probe({})
     number = Thread.objects.earliest("pk").number
     cases = [Observation("BG/GH/", 1, number=number)] * 10 + [Observation("BG/GH/", 0, number=number, again=True)]
-    definitions.register(
-        replace(definitions.find_indicator_definition("probe", 1), rows="threads", count=lambda _span: cases)
+    indicator_definitions.register(
+        replace(indicator_definitions.find_indicator_definition("probe", 1), rows="threads", count=lambda _span: cases)
     )
     keep()
     assert (page("probe/rows").count("：是<"), page("probe/rows").count("：不是（重新来过")) == (10, 1)
@@ -243,7 +245,7 @@ def test_the_yearly_survey_cannot_be_reworded_aimed_or_asked_again(world: World)
     how = {"number": survey.thread.number, "by": world.clerk}
     assert survey.thread.number in office.post("/desk/surveys/", {"yearly": "1"})["Location"]
     assert signed_in("gh-worker", "secretary", world.gh).post("/desk/surveys/", {"yearly": "1"}).status_code == 404
-    plan = running.SurveyPlan(
+    plan = lifecycle.SurveyPlan(
         survey.title, survey.purpose, world.street, survey.opens_on, survey.closes_on, counting="person"
     )
 
@@ -251,20 +253,20 @@ def test_the_yearly_survey_cannot_be_reworded_aimed_or_asked_again(world: World)
         with pytest.raises(Refusal, match=words):
             action(**facts)
 
-    refused("不能改", running.add_survey_question, asked=Question("", "scale", "满意吗"), **how)
-    refused("不能改", running.remove_survey_question, question="q3", **how)
-    refused("不能改", changes.move_question_up, question="q3", **how)
-    refused("只能改日子", changes.update_survey_plan, plan=replace(plan, youngest=60), now=NOON, **how)
-    refused("请先抽样", running.open_survey, now=NOON, **how)
+    refused("不能改", lifecycle.add_survey_question, asked=Question("", "scale", "满意吗"), **how)
+    refused("不能改", lifecycle.remove_survey_question, question="q3", **how)
+    refused("不能改", editing.move_question_up, question="q3", **how)
+    refused("只能改日子", editing.update_survey_plan, plan=replace(plan, youngest=60), now=NOON, **how)
+    refused("请先抽样", lifecycle.open_survey, now=NOON, **how)
     refused("至少要抽 22 户", sampling.announce_sampling_method, seed="一", total=5, fixed=False, now=NOON, **how)
     sampling.announce_sampling_method(seed="一", total=22, fixed=False, now=NOON, **how)
     refused("只能公布一次", sampling.announce_sampling_method, seed="二", total=22, fixed=False, now=NOON, **how)
     record_daily_checksum(to_local_date(NOON), now=later(days=1))
     sampling.draw_survey_sample(now=later(days=1), **how)
-    running.open_survey(now=later(days=1), **how)
+    lifecycle.open_survey(now=later(days=1), **how)
     texts = ["您觉得自己是这儿的人吗？", "是", "不是", "说不好"]
-    refused("不能改", changes.correct_question_typos, question="q1", texts=texts, now=later(days=2), **how)
-    refused("不能再延长", changes.extend_survey_deadline, closes_on=date(2026, 5, 1), now=later(days=40), **how)
+    refused("不能改", editing.correct_question_typos, question="q1", texts=texts, now=later(days=2), **how)
+    refused("不能再延长", editing.extend_survey_deadline, closes_on=date(2026, 5, 1), now=later(days=40), **how)
     refused("一年问一次", yearly.prepare_yearly_survey, by=world.clerk, now=later(days=200))
     assert yearly.prepare_yearly_survey(by=world.clerk, now=later(days=300)) != survey
 
@@ -273,7 +275,7 @@ def test_nothing_is_said_before_the_first_month_and_silence_is_no_share(world: W
     assert "还没有数过" in page()
     settle("BG/GH/", 20)
     nightly.queue_due_nightly_jobs(start_of_day(APRIL) + timedelta(hours=3))
-    asked = jobs.enqueue_job(measuring.JOB, by=SYSTEM, now=NOON, key=f"{measuring.JOB}:2026-04-01")
+    asked = jobs.enqueue_job(compute.JOB, by=SYSTEM, now=NOON, key=f"{compute.JOB}:2026-04-01")
     type(asked).objects.exclude(pk=asked.pk).delete()
     assert run_next_job(lambda: start_of_day(APRIL) + timedelta(hours=3)).state == "done"
     assert "按时有了答复的事：没有人反映过要答复的事。" in page()
@@ -338,13 +340,13 @@ def test_what_was_kept_stays_and_a_correction_stands_beside_it(world: World, pro
 
 def test_borrowers_who_were_forgotten_are_no_correction(world: World) -> None:
     borrowers = [world.wang.pk]
-    with taking_part._SOURCES.override({"loans": lambda _span: borrowers}, clear=True):
+    with participation._SOURCES.override({"loans": lambda _span: borrowers}, clear=True):
         keep()
         assert Measured.objects.get(key="took-part", place="BG/").good == 1
         borrowers.clear()
         keep(days=1)
         assert not Measured.objects.exclude(turn=0).exists()
-        assert not list(measuring.list_recount_differences(start_of_day(APRIL) + timedelta(days=2)))
+        assert not list(compute.list_recount_differences(start_of_day(APRIL) + timedelta(days=2)))
 
 
 def test_a_changed_definition_holds_from_the_next_month_and_is_never_joined(world: World, probe, time_machine) -> None:

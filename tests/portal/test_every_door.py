@@ -8,9 +8,9 @@ import pytest
 from django.test import Client
 from django.urls import URLPattern, URLResolver, get_resolver
 
-from mulin.core.pages import PageAccess
-from mulin.portal.doors import EXEMPT_PAGES, MACHINE_ENDPOINTS, OFFLINE_EQUIVALENTS
+from mulin.core.web.pages import PageAccess
 from mulin.portal.paper import FORMS
+from mulin.portal.paper_equivalents import EXEMPT_PAGES, MACHINE_ENDPOINTS, OFFLINE_EQUIVALENTS
 
 
 def named(resolver: URLResolver, space: str = "") -> Iterator[tuple[str, PageAccess]]:

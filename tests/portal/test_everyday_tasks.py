@@ -15,7 +15,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.voice.actions import answering
+from mulin.apps.voice.actions import unit_actions
 from mulin.apps.voice.models import Commitment, Voice
 from tests.apps.voice.test_main_job import heard, opened
 from tests.browsers import signed_in
@@ -183,7 +183,7 @@ def promised(world: World) -> list[str]:
     for title in ("楼道灯", "单元门"):
         numbers.append(number := heard(world, title).voice.thread.number)
         opened(world, number, title=title, ask=world.property)
-        answering.make_commitment(
+        unit_actions.make_commitment(
             number=number, what=f"修{title}", due=date(2026, 3, 5), by=world.unit, now=timezone.now()
         )
     return numbers
@@ -210,7 +210,7 @@ def test_decide_one_of_several_extensions(
     world: World, worker: Client, promised: list[str], button: str, due: date
 ) -> None:
     for number in promised:
-        answering.propose_commitment_date(
+        unit_actions.propose_commitment_date(
             number=number, due=date(2026, 3, 9), text="没到货", by=world.unit, now=timezone.now()
         )
     walk = Walk(worker)

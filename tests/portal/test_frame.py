@@ -12,7 +12,7 @@ from django.utils import translation
 
 from mulin.core.gate import Grant, Viewer
 from mulin.core.places.models import Place
-from mulin.portal import frame
+from mulin.portal import context_processors
 from mulin.portal.templatetags import mulin as tags
 from tests import world
 from tests.browsers import signed_in
@@ -28,7 +28,7 @@ def _nothing_remembered() -> Iterator[None]:
 
 
 def test_public_line_stands_in_until_the_street_has_a_number(client: Client) -> None:
-    assert frame.get_site_contact() == frame.SiteContact(phone="12345")
+    assert context_processors.get_site_contact() == context_processors.SiteContact(phone="12345")
     assert 'href="tel:12345"' in client.get("/gallery/").content.decode()
 
 
@@ -41,40 +41,40 @@ def test_telephone_of_the_street_is_on_every_page(client: Client, path: str) -> 
 def test_the_street_is_asked_once_a_minute(django_assert_num_queries: object) -> None:
     world.build()
     with django_assert_num_queries(1):
-        first = frame.get_site_contact()
+        first = context_processors.get_site_contact()
     with django_assert_num_queries(0):
-        assert frame.get_site_contact() == first == frame.get_last_known_site_contact()
+        assert context_processors.get_site_contact() == first == context_processors.get_last_known_site_contact()
 
 
 def test_english_name_only_where_there_is_one() -> None:
     with translation.override("en"):
-        assert frame.SiteContact("百果街道", "Baiguo").title() == "Baiguo"
-        assert frame.SiteContact("百果街道").title() == "百果街道"
-    assert frame.SiteContact("百果街道", "Baiguo").title() == "百果街道"
+        assert context_processors.SiteContact("百果街道", "Baiguo").title() == "Baiguo"
+        assert context_processors.SiteContact("百果街道").title() == "百果街道"
+    assert context_processors.SiteContact("百果街道", "Baiguo").title() == "百果街道"
 
 
-@pytest.mark.parametrize("entry", [*frame.TABS, *frame.FOOTER], ids=lambda entry: entry.name)
-def test_every_door_leads_somewhere(entry: frame._NavEntry) -> None:
+@pytest.mark.parametrize("entry", [*context_processors.TABS, *context_processors.FOOTER], ids=lambda entry: entry.name)
+def test_every_door_leads_somewhere(entry: context_processors._NavEntry) -> None:
     assert reverse(entry.name)
 
 
 def test_door_without_a_page_is_not_shown() -> None:
-    known, unknown = frame._NavEntry("gallery", "样本"), frame._NavEntry("no:such", "没有")
-    assert [link.title for link in frame.build_nav_links((known, unknown), "/")] == ["样本"]
+    known, unknown = context_processors._NavEntry("gallery", "样本"), context_processors._NavEntry("no:such", "没有")
+    assert [link.title for link in context_processors.build_nav_links((known, unknown), "/")] == ["样本"]
 
 
 def test_where_one_is_is_marked_once() -> None:
-    at_home = [link.here for link in frame.build_nav_links(frame.TABS, "/")]
+    at_home = [link.here for link in context_processors.build_nav_links(context_processors.TABS, "/")]
     assert at_home == [True, False, False]
-    at_matters = [link.here for link in frame.build_nav_links(frame.TABS, "/matters/")]
+    at_matters = [link.here for link in context_processors.build_nav_links(context_processors.TABS, "/matters/")]
     assert at_matters == [False, False, True]
 
 
 def test_a_worker_sits_where_her_grant_is() -> None:
     world.build()
     place = Place.objects.get(path="BG/GH/")
-    assert frame._get_workplace_name(Viewer(grants=(Grant("voice.read", place.path),))) == place.name
-    assert frame._get_workplace_name(Viewer()) == "百果街道"
+    assert context_processors._get_workplace_name(Viewer(grants=(Grant("voice.read", place.path),))) == place.name
+    assert context_processors._get_workplace_name(Viewer()) == "百果街道"
 
 
 def test_the_way_out_is_on_every_page_of_somebody_who_is_in(client: Client) -> None:

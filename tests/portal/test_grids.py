@@ -11,8 +11,8 @@ from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
 
-from mulin.apps.care.actions.near import appoint_contact, create_contact_request
-from mulin.apps.care.queries import near
+from mulin.apps.care.actions.contacts import appoint_contact, create_contact_request
+from mulin.apps.care.queries import contacts
 from mulin.apps.voice.actions import intake, matters
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Voice
@@ -21,8 +21,8 @@ from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.grids import GridMap, describe_grid_area
-from mulin.core.places.mistaken import delete_unused_places
 from mulin.core.places.models import Grid, Place
+from mulin.core.places.removal import delete_unused_places
 from mulin.core.records.days import to_local_date
 from mulin.portal.todo.rows import list_task_items
 from tests.core.nouns import client
@@ -202,18 +202,18 @@ def test_residents_see_her_and_can_ask_her_to_ring(town: Town) -> None:
     appoint_contact(place=town.world.gh, role="grid", name="老陈", phone="000-0000-0009", by=SYSTEM, now=now)
     page = Client().get("/near-you/?community=GH").text
     assert all(words in page for words in ("白小雨", "第2网格", "桂花新村 3幢", "000-0000-0022"))
-    assert [one.name for one in near.list_nearest_contacts(town.roll["lu"].place_path)] == ["老陈"]
-    ((contact, until),) = near.list_contacts_with_deadlines(jiang)
+    assert [one.name for one in contacts.list_nearest_contacts(town.roll["lu"].place_path)] == ["老陈"]
+    ((contact, until),) = contacts.list_contacts_with_deadlines(jiang)
     assert (contact.name, until) == ("白小雨", None)
     for _twice in range(2):
         create_contact_request(
-            contact=near.get_contact_or_404(contact.uuid, jiang, SYSTEM), person=jiang, by=SYSTEM, now=now
+            contact=contacts.get_contact_or_404(contact.uuid, jiang, SYSTEM), person=jiang, by=SYSTEM, now=now
         )
-    assert [(one.name, until) for one, until in near.list_contacts_with_deadlines(jiang)] == [
+    assert [(one.name, until) for one, until in contacts.list_contacts_with_deadlines(jiang)] == [
         ("白小雨", now + timedelta(days=1))
     ]
     assert [row[2] for row in read_rows(town.bai.get("/desk/care/asks/").text)] == ["白小雨"]
-    assert [one.name for one in near.select_community_contacts("BG/GH/")] == ["老陈"]
+    assert [one.name for one in contacts.select_community_contacts("BG/GH/")] == ["老陈"]
 
 
 def test_a_grids_places_are_worded_without_doors(town: Town) -> None:

@@ -13,14 +13,14 @@ from PIL import Image
 
 from mulin.apps.culture.actions import dates
 from mulin.apps.culture.actions.planning import ActivityDescription
-from mulin.apps.press.actions import reviewing
-from mulin.apps.press.actions.writing import ArticleContent
+from mulin.apps.press.actions import article_review
+from mulin.apps.press.actions.articles import ArticleContent
 from mulin.apps.press.rules.blocks import Paragraph
-from mulin.apps.voice.actions import answering, intake, judging, matters
+from mulin.apps.voice.actions import evaluations, intake, matters, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.group_posts import shorten_text
 from mulin.core.practices.actions import switch_feature
+from mulin.core.publications.group_posts import shorten_text
 from mulin.core.records.days import to_local_date
 from mulin.core.records.qr_reading import read_qr_codes
 from tests.apps.culture.classes import Class, neighbours
@@ -76,15 +76,15 @@ def test_a_matter_is_called_solved_only_when_its_reporter_has_said_so(world: Wor
         ask=world.property, by=world.worker, now=now,
     )  # fmt: skip
     how = {"number": number, "by": world.unit, "now": now}
-    answering.accept_matter(**how)
-    matter = answering.make_commitment(what="换灯", due=to_local_date(now) + timedelta(days=2), **how)
-    answering.deliver_commitment(
-        commitment=matter.commitments.get().uuid, text="换好了", photos=[answering.Photo(photo())], **how
+    unit_actions.accept_matter(**how)
+    matter = unit_actions.make_commitment(what="换灯", due=to_local_date(now) + timedelta(days=2), **how)
+    unit_actions.deliver_commitment(
+        commitment=matter.commitments.get().uuid, text="换好了", photos=[unit_actions.Photo(photo())], **how
     )
     (text,) = read_posts(number)
     assert text.splitlines()[:4] == ["【桂花新村社区 · 办理进展】", "楼道灯", "三幢的灯不亮", "到哪一步了：请反映人评"]
     holder = Viewer(slips=frozenset([number]))
-    judging.record_evaluation(voice=number, heard=True, solved=True, satisfied=5, how="slip", by=holder, now=now)
+    evaluations.record_evaluation(voice=number, heard=True, solved=True, satisfied=5, how="slip", by=holder, now=now)
     (text,) = read_posts(number)
     assert text.startswith("【桂花新村社区 · 反映人说解决了】")
     assert "存折" not in text
@@ -134,7 +134,7 @@ def test_only_a_published_notice_has_a_post(world: World) -> None:
     row = out(world, said)
     number = row.thread.number
     assert read_posts(number)[0].splitlines()[1:4] == ["周五停水", "上午八点到十一点。", "请不要用电梯。"]
-    reviewing.withdraw_article(uuid=row.uuid, why="写错了地方", by=world.clerk, now=NOON)
+    article_review.withdraw_article(uuid=row.uuid, why="写错了地方", by=world.clerk, now=NOON)
     for path in (f"/post/{number}/", f"/post/{number}/notice.png", "/post/GH-2026-999999-9/"):
         assert Client().get(path).status_code == 404
 

@@ -13,11 +13,11 @@ from django.test import Client
 from django.utils import timezone
 from PIL import Image
 
-from mulin.apps.voice.actions import answering, intake, judging
-from mulin.apps.voice.actions.answering import Photo
+from mulin.apps.voice.actions import evaluations, intake, unit_actions
+from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.core.records import checks
 from mulin.core.records.models import Attachment
-from mulin.portal.results import count_recent_verdicts
+from mulin.portal.home_outcomes import count_recent_verdicts
 from tests.apps.voice.test_main_job import delivered, heard, holder_of, opened
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
@@ -42,7 +42,7 @@ def picture(width: int = 64) -> bytes:
 
 def judge(slip: intake.Receipt, *, solved: bool, now: datetime) -> None:
     number = slip.voice.thread.number
-    judging.record_evaluation(
+    evaluations.record_evaluation(
         voice=number, heard=True, solved=solved, satisfied=3, how="slip", by=holder_of(slip), now=now
     )
 
@@ -52,8 +52,10 @@ def complete(world: World, title: str = "3 幢楼道灯不亮") -> intake.Receip
     slip = heard(world, WORDS)
     number = slip.voice.thread.number
     opened(world, number, title=title)
-    answering.make_commitment(number=number, what="换灯", due=later(days=2).date(), by=world.unit, now=later(hours=1.5))
-    answering.report_matter_progress(
+    unit_actions.make_commitment(
+        number=number, what="换灯", due=later(days=2).date(), by=world.unit, now=later(hours=1.5)
+    )
+    unit_actions.report_matter_progress(
         number=number, text="拆了", photos=[Photo(picture(), "烧黑的灯座")], by=world.unit, now=later(hours=1.6)
     )
     delivered(world, number)

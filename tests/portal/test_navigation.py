@@ -8,9 +8,9 @@ import lxml.html
 import pytest
 from django.test import Client
 
-from mulin.core import menu
 from mulin.core.gate import Grant, Viewer
-from mulin.core.records import owed
+from mulin.core.records import tasks
+from mulin.core.web import menu
 from mulin.portal.navigation import build_staff_menu, count_tasks_by_menu_entry, reverse_or_empty
 from tests import world
 from tests.browsers import signed_in
@@ -27,7 +27,7 @@ def titles(viewer: Viewer) -> dict[str, list[str]]:
 
 
 def test_every_entry_has_its_page_and_counts_kinds_that_exist() -> None:
-    kinds = [kind.name for kind in owed.list_task_types()]
+    kinds = [kind.name for kind in tasks.list_task_types()]
     assert [entry.url_name for entry in menu.list_menu_entries() if not reverse_or_empty(entry.url_name)] == []
     starts = [start for entry in menu.list_menu_entries() for start in entry.tasks]
     assert [start for start in starts if not any(kind.startswith(start) for kind in kinds)] == []
@@ -89,13 +89,13 @@ def test_every_entry_opens_and_a_phone_reaches_it_without_a_script(role: str) ->
 @pytest.mark.django_db
 def test_no_page_waits_for_the_numbers(monkeypatch: pytest.MonkeyPatch) -> None:
     asked: list[str] = []
-    kind = next(kind for kind in owed.list_task_types() if kind.name == "care.visit")
+    kind = next(kind for kind in tasks.list_task_types() if kind.name == "care.visit")
 
-    def waiting(viewer: Viewer, **how: Any) -> list[owed.Task]:
+    def waiting(viewer: Viewer, **how: Any) -> list[tasks.Task]:
         asked.append(viewer.ref)
-        return [owed.Task(kind, "", "1", how["now"].date())]
+        return [tasks.Task(kind, "", "1", how["now"].date())]
 
-    monkeypatch.setattr(owed, "list_open_tasks", waiting)
+    monkeypatch.setattr(tasks, "list_open_tasks", waiting)
     client = signed_in("gh-worker", "worker", world.build().gh)
     assert 'data-counts="/desk/menu/counts/"' in client.get("/desk/menu/").text
     assert asked == []

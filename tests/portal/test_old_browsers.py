@@ -10,7 +10,7 @@ import pytest
 from django.test import Client
 
 import mulin
-from mulin.portal.styles.lowering import transpile_css
+from mulin.portal.styles.legacy_css import transpile_css
 
 PACKAGE = Path(mulin.__file__).parent
 CSS = {

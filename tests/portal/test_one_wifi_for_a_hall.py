@@ -5,11 +5,11 @@ from __future__ import annotations
 import pytest
 from django.test import Client
 
-from mulin.apps.voice.actions import intake, slips
-from mulin.apps.voice.actions.slips import Receipt
-from mulin.apps.voice.views.slip import MAX_TRIES_PER_IP, MAX_TRIES_PER_NUMBER
+from mulin.apps.voice.actions import intake, receipts
+from mulin.apps.voice.actions.receipts import Receipt
+from mulin.apps.voice.views.receipts import MAX_TRIES_PER_IP, MAX_TRIES_PER_NUMBER
 from mulin.core.access.actions import issue_neighbour_card
-from mulin.core.access.views import papers
+from mulin.core.access.views import token_sign_in
 from mulin.core.gate import SYSTEM
 from tests.world import NOON, World, build
 
@@ -34,7 +34,7 @@ def test_a_slip_opens_as_often_as_one_likes(world: World) -> None:
     assert [opens(slip, "AAAA-AAAA") for _time in range(MAX_TRIES_PER_NUMBER)] == [422] * MAX_TRIES_PER_NUMBER
     assert opens(slip) == 422  # too many wrong ones for this number
     assert opens(said(world, "b")) == 302  # the neighbour beside her has another
-    assert slips.is_receipt_secret_valid(slip.voice, slip.secret)
+    assert receipts.is_receipt_secret_valid(slip.voice, slip.secret)
 
 
 def test_wrong_tries_at_many_slips_end_too(world: World) -> None:
@@ -44,7 +44,7 @@ def test_wrong_tries_at_many_slips_end_too(world: World) -> None:
 
 
 def test_a_card_opens_as_often_as_one_likes(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(papers, "TRIES", 3)
+    monkeypatch.setattr(token_sign_in, "TRIES", 3)
     issued = issue_neighbour_card(world.wang, by=SYSTEM, now=NOON, pin="", key="k")
     sent = {"number": issued.card.number, "pin": issued.pin}
     assert {Client().post("/card/", sent).status_code for _time in range(9)} == {302}

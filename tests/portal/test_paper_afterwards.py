@@ -7,11 +7,11 @@ from datetime import date, timedelta
 import pytest
 from django.urls import reverse
 
-from mulin.apps.culture.actions import signing
-from mulin.apps.surveys.actions import answers, running
+from mulin.apps.culture.actions import sign_ups
+from mulin.apps.surveys.actions import answers, lifecycle
 from mulin.apps.surveys.actions.answers import FilledForm
 from mulin.apps.timebank.actions import claims
-from mulin.apps.voice.actions import judging
+from mulin.apps.voice.actions import evaluations
 from mulin.apps.voice.models import Matter
 from mulin.core.gate import ANONYMOUS
 from mulin.core.records import checks
@@ -42,7 +42,7 @@ def test_questionnaires_are_typed_in_until_somebody_closes_the_survey(world: Wor
     assert answers.record_survey_answer(code=first, door="paper", by=world.clerk, **how)
     office = signed_in("office-1", "office", world.street)
     assert "纸质问卷都收齐、录入了吗" in office.get(f"/desk/survey/{survey.thread.number}/", {"do": "close"}).text
-    running.close_survey(number=survey.thread.number, by=world.clerk, now=later(days=15))
+    lifecycle.close_survey(number=survey.thread.number, by=world.clerk, now=later(days=15))
     with pytest.raises(Refusal):
         answers.record_survey_answer(code=second, door="paper", by=world.clerk, **how)
 
@@ -56,7 +56,7 @@ def test_a_judgement_written_in_time_counts_after_the_window(
     street.promised(number, later(hours=1))
     street.done(number, later(days=1))
     ends = Matter.objects.get().window_ends
-    judging.close_evaluation_windows(now=ends)
+    evaluations.close_evaluation_windows(now=ends)
     said = {"voice": number, "heard": True, "solved": solved, "satisfied": 3, "by": world.callback}
     morning = ends + timedelta(hours=9)
     for wrong in (
@@ -65,8 +65,8 @@ def test_a_judgement_written_in_time_counts_after_the_window(
         {"how": "paper", "now": morning + timedelta(days=15)},
     ):
         with pytest.raises(Refusal):
-            judging.record_evaluation(**said, **wrong)
-    matter = judging.record_evaluation(how="paper", now=morning, **said)
+            evaluations.record_evaluation(**said, **wrong)
+    matter = evaluations.record_evaluation(how="paper", now=morning, **said)
     first = matter.rounds.get(number=1)
     assert (matter.phase, first.result, first.judged) == (phase, result, 1)
     assert not list(checks.run_integrity_checks())
@@ -77,11 +77,11 @@ def test_sign_ups_from_paper_join_the_draw_until_the_night(world: World) -> None
     *early, on_paper, walk_in, by_phone, next_day = neighbours(world.door, 7)
     course.sign(*early)
     course.close()
-    signing.sign_up_party(party=[on_paper], on_paper=True, **course.how(1, 20, world.worker))
-    signing.sign_up_party(party=[walk_in], **course.how(1, 20, world.worker))
-    signing.sign_up_party(party=[by_phone], on_paper=True, **course.how(1, 20, card(by_phone)))
+    sign_ups.sign_up_party(party=[on_paper], on_paper=True, **course.how(1, 20, world.worker))
+    sign_ups.sign_up_party(party=[walk_in], **course.how(1, 20, world.worker))
+    sign_ups.sign_up_party(party=[by_phone], on_paper=True, **course.how(1, 20, card(by_phone)))
     course.draw()
-    signing.sign_up_party(party=[next_day], on_paper=True, **course.how(2, 9, world.worker))
+    sign_ups.sign_up_party(party=[next_day], on_paper=True, **course.how(2, 9, world.worker))
     assert {row.person for row in course.row.sign_ups.exclude(rank=None)} == {*early, on_paper}
     assert not list(checks.run_integrity_checks())
 

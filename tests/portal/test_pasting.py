@@ -10,7 +10,7 @@ import pytest
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.culture.actions import signing
+from mulin.apps.culture.actions import sign_ups
 from mulin.apps.voice.models import Voice
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings import actions as meetings
@@ -19,7 +19,7 @@ from mulin.core.people import search
 from mulin.core.people.models import Person
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.models import Place
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.records import checks
 from mulin.core.records.days import ZONE
 from mulin.core.records.models import Attachment, Sealed
@@ -154,7 +154,7 @@ def test_a_list_is_taken_in_its_order_and_a_grown_one_adds_only_new_lines(world:
 def test_who_left_at_the_counter_is_not_signed_up_again_by_her_old_line(world: World, worker: Client) -> None:
     course = Class(world.gh)
     Preview(worker, paste_url(course), "1. 高明").send()
-    signing.cancel_sign_up(code=course.row.sign_ups.get().code, **course.how())
+    sign_ups.cancel_sign_up(code=course.row.sign_ups.get().code, **course.how())
     preview = Preview(worker, paste_url(course), "1. 高明\n2. 何秀英\n3. 何秀英 5-302")
     assert preview.read_answers()[1] == "不加入"
     preview.send()

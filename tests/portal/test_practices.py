@@ -11,7 +11,6 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.governance.rules import compute_next_meeting_deadline
-from mulin.core import menu
 from mulin.core.access.actions import create_staff_login, grant_role
 from mulin.core.access.capabilities import PERMISSIONS
 from mulin.core.gate import SYSTEM, Grant, Viewer
@@ -21,12 +20,14 @@ from mulin.core.places.models import Place
 from mulin.core.practices import state
 from mulin.core.practices.actions import disable_optional_features, switch_feature
 from mulin.core.practices.registry import find_owning_feature, list_switchable_features
-from mulin.core.records import checks, owed
+from mulin.core.records import checks
+from mulin.core.records import tasks as records_tasks
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
+from mulin.core.web import menu
 from mulin.portal.navigation import build_staff_menu
 from mulin.portal.search.sources import FOR_ALL, FOR_STAFF
-from mulin.project.steward import create_or_reset_admin
+from mulin.project.create_admin import create_or_reset_admin
 from tests import world
 from tests.core.access.signing import sign_in
 from tests.queries import statements
@@ -52,7 +53,9 @@ def sign_in_as(role: str, place: Place) -> Client:
 
 
 def test_every_menu_entry_task_kind_and_search_section_has_a_practice() -> None:
-    names = [entry.url_name for entry in menu.list_menu_entries()] + [kind.name for kind in owed.list_task_types()]
+    names = [entry.url_name for entry in menu.list_menu_entries()] + [
+        kind.name for kind in records_tasks.list_task_types()
+    ]
     names += [f"search.{source.code}" for source in (*FOR_ALL, *FOR_STAFF)]
     assert [name for name in names if find_owning_feature(name) is None] == [], (
         "name it in portal/practices/catalogue.py"
@@ -83,10 +86,12 @@ def test_the_menu_shows_what_is_on_in_any_of_her_communities(town: world.World) 
 
 def test_reminders_go_and_urgent_or_promised_tasks_stay(town: world.World) -> None:
     secretary = Viewer(ref="login:x", grants=(Grant("meeting.call", "BG/GH/"),))
-    assert "governance.delegates" in {task.kind.name for task in owed.list_open_tasks(secretary, now=timezone.now())}
+    assert "governance.delegates" in {
+        task.kind.name for task in records_tasks.list_open_tasks(secretary, now=timezone.now())
+    }
     switch("governance", town.gh, on=False)
-    assert owed.list_open_tasks(secretary, now=timezone.now()) == []
-    lasting = {kind.name for kind in owed.list_task_types() if owed.is_always_listed_task(kind)}
+    assert records_tasks.list_open_tasks(secretary, now=timezone.now()) == []
+    lasting = {kind.name for kind in records_tasks.list_task_types() if records_tasks.is_always_listed_task(kind)}
     assert lasting >= {"care.danger", "reporting.report", "people.request", "sharing.late", "governance.demanded"}
 
 
@@ -152,25 +157,27 @@ def test_nothing_is_overdue_on_the_first_day(day: str) -> None:
         if not practice.always:
             switch_feature(code=practice.code, place=street, on=True, by=SYSTEM, now=now)
     grants = tuple(Grant(verb, path) for verb in PERMISSIONS for path in ("BG/", "BG/GH/", "BG/HT/"))
-    tasks = owed.list_open_tasks(Viewer(ref="login:x", grants=grants), now=now)
+    tasks = records_tasks.list_open_tasks(Viewer(ref="login:x", grants=grants), now=now)
     assert "governance.assembly" in {task.kind.name for task in tasks}
     assert [task.kind.name for task in tasks if task.due < to_local_date(now)] == []
 
 
-@owed._KINDS.override(clear=True)
+@records_tasks._KINDS.override(clear=True)
 def test_a_hidden_task_is_not_overdue_on_the_day_it_returns(town: world.World) -> None:
-    def build_kind(name: str) -> owed.TaskType:
+    def build_kind(name: str) -> records_tasks.TaskType:
         rows = Place.objects.filter(path__in=["BG/GH/", "BG/YX/"])
-        return owed.TaskType(name, "", "", lambda *_: rows, Value(date(2026, 1, 5)), "code", "code", str, place="path")
+        return records_tasks.TaskType(
+            name, "", "", lambda *_: rows, Value(date(2026, 1, 5)), "code", "code", str, place="path"
+        )
 
     def switch_on_day(place: Place, month: int, *, on: bool) -> None:
         switch_feature(code="care", place=place, on=on, by=SYSTEM, now=datetime(2026, month, 1, tzinfo=UTC))
 
     def list_due() -> list[tuple[str, str, str]]:
-        tasks = owed.list_open_tasks(SYSTEM, now=datetime(2026, 6, 1, tzinfo=UTC))
+        tasks = records_tasks.list_open_tasks(SYSTEM, now=datetime(2026, 6, 1, tzinfo=UTC))
         return sorted((task.kind.name, task.key, str(task.due)) for task in tasks)
 
-    owed.register(build_kind("care.assess"), build_kind("care.ask"))
+    records_tasks.register(build_kind("care.assess"), build_kind("care.ask"))
     promised = [("care.ask", "GH", "2026-01-05"), ("care.ask", "YX", "2026-01-05")]
     switch_on_day(town.street, 3, on=False)
     assert list_due() == promised

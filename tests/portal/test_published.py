@@ -10,9 +10,9 @@ from icalendar import Calendar
 
 from mulin.apps.culture.actions import dates, planning
 from mulin.apps.culture.actions.planning import ActivityDescription, OccasionPlan
-from mulin.apps.election.actions import opening
-from mulin.apps.nearby.actions.acts import map_transaction
+from mulin.apps.election.actions import scheduling
 from mulin.apps.nearby.actions.facilities import build_facility_payload
+from mulin.apps.nearby.actions.map_thread import map_transaction
 from mulin.core.gate import SYSTEM
 from tests.apps.culture.classes import Class, at, room
 from tests.engines.typeset.pdf_text import text_of
@@ -59,11 +59,11 @@ def test_every_change_raises_the_revision_also_within_one_second(world: World) -
 
 def test_a_postponed_election_gets_a_new_revision(world: World) -> None:
     how = {"room": "服务站", "by": SYSTEM, "now": at(0, 9)}
-    made = opening.open_election(
+    made = scheduling.open_election(
         group=world.committee, code="residents", starts_at=at(60, 9), deputies=1, members=3, **how
     )
     (before,) = events()
-    opening.reschedule_election(number=made.thread.number, starts_at=at(67, 9), **how)
+    scheduling.reschedule_election(number=made.thread.number, starts_at=at(67, 9), **how)
     (after,) = events()
     assert after["dtstart"].dt - before["dtstart"].dt == timedelta(days=7)
     assert after["sequence"] > before["sequence"]

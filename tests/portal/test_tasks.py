@@ -10,16 +10,16 @@ import pytest
 from django.core.cache import cache
 from django.db.models import Q
 
-from mulin.apps.voice.actions import answering
+from mulin.apps.voice.actions import unit_actions
 from mulin.apps.voice.models import Matter
 from mulin.core.access.actions import grant_role
-from mulin.core.access.hands import Assignee
 from mulin.core.access.models import Login
+from mulin.core.access.task_assignment import Assignee
 from mulin.core.gate import SYSTEM
 from mulin.core.notifications import actions as notifications
-from mulin.core.notifications import direct
+from mulin.core.notifications import direct_recipients
 from mulin.core.places.models import Place
-from mulin.core.records import owed
+from mulin.core.records import tasks
 from mulin.core.records.days import start_of_day
 from tests.apps.surveys import surveys
 from tests.apps.voice.test_main_job import heard, opened
@@ -35,7 +35,9 @@ def test_a_pile_shows_its_earliest_task_and_leads_to_the_rest() -> None:
     number = heard(world).voice.thread.number
     opened(world, number)
     for day, what in ((6, "刷墙"), (4, "换<灯>"), (5, "修扶手")):
-        answering.make_commitment(number=number, what=what, due=date(2026, 3, day), by=world.unit, now=later(hours=2))
+        unit_actions.make_commitment(
+            number=number, what=what, due=date(2026, 3, day), by=world.unit, now=later(hours=2)
+        )
     worker, rest = signed_in("gh-worker", "worker", world.gh), "/desk/tasks/?kind=voice.promise_due"
     today = worker.get("/desk/").text
     assert today.index(rest) < today.index("3 项") < today.index("换&lt;灯&gt;")
@@ -57,11 +59,13 @@ def test_a_task_names_its_community_in_english() -> None:
 
 def test_news_to_pass_on_is_one_task_until_it_is_told() -> None:
     world = build()
-    drafts = [direct.build_person_addressee(world.wang), direct.build_person_addressee(world.li)]
-    notifications.queue_notifications(app=direct.APP, about="GH-1", text="明天开会。", drafts=drafts, now=later())
+    drafts = [direct_recipients.build_person_addressee(world.wang), direct_recipients.build_person_addressee(world.li)]
+    notifications.queue_notifications(
+        app=direct_recipients.APP, about="GH-1", text="明天开会。", drafts=drafts, now=later()
+    )
 
     def days() -> list[date]:
-        return [task.due for task in owed.list_open_tasks(world.worker, now=later()) if task.url == "/desk/told/"]
+        return [task.due for task in tasks.list_open_tasks(world.worker, now=later()) if task.url == "/desk/told/"]
 
     assert days() == [date(2026, 3, 3)]
     notifications.record_contact_attempt(
@@ -76,14 +80,14 @@ def test_a_survey_whose_time_is_over_asks_for_its_results() -> None:
     survey = surveys.drawn(world, 4)
     last_day = start_of_day(survey.closes_on)
     for now, listed in ((last_day, False), (last_day + timedelta(days=1), True)):
-        assert (survey.thread.number in {task.key for task in owed.list_open_tasks(world.clerk, now=now)}) is listed
+        assert (survey.thread.number in {task.key for task in tasks.list_open_tasks(world.clerk, now=now)}) is listed
 
 
 def test_a_task_names_who_worked_on_it_until_a_colleague_takes_it() -> None:
     world = build()
     number = heard(world).voice.thread.number
     opened(world, number)
-    answering.make_commitment(number=number, what="刷墙", due=date(2026, 3, 6), by=world.unit, now=later(hours=2))
+    unit_actions.make_commitment(number=number, what="刷墙", due=date(2026, 3, 6), by=world.unit, now=later(hours=2))
     worker, caller = signed_in("gh-worker", "worker", world.gh), signed_in("callback", "callback", world.street)
     other, task = signed_in("office-1", "office", world.street), f"voice.promise_due {number}"
 
@@ -106,7 +110,11 @@ def test_a_task_names_who_worked_on_it_until_a_colleague_takes_it() -> None:
 def test_the_head_of_its_community_answers_for_a_task_nobody_touched() -> None:
     world = build()
     notifications.queue_notifications(
-        app=direct.APP, about="", text="明天开会。", drafts=[direct.build_person_addressee(world.wang)], now=later()
+        app=direct_recipients.APP,
+        about="",
+        text="明天开会。",
+        drafts=[direct_recipients.build_person_addressee(world.wang)],
+        now=later(),
     )
     office = signed_in("office-1", "office", world.street)
     for name, place in (("yx-worker", world.yx), ("gh-colleague", world.gh)):
@@ -120,13 +128,13 @@ def test_the_head_of_its_community_answers_for_a_task_nobody_touched() -> None:
 
 def test_a_kind_that_still_names_a_sign_is_listed() -> None:
     world = build()
-    (judgement,) = (kind for kind in owed.list_task_types() if kind.name == "voice.judgement")
+    (judgement,) = (kind for kind in tasks.list_task_types() if kind.name == "voice.judgement")
     with pytest.deprecated_call():
-        kind = replace(judgement, rows=lambda _viewer, _now: Matter.objects.all(), sign=owed.Sign(Matter, Q()))
-    with owed._KINDS.override({kind.name: kind}, clear=True):
+        kind = replace(judgement, rows=lambda _viewer, _now: Matter.objects.all(), sign=tasks.Sign(Matter, Q()))
+    with tasks._KINDS.override({kind.name: kind}, clear=True):
         number = heard(world).voice.thread.number
         opened(world, number)
-        assert [task.key for task in owed.list_open_tasks(world.worker, now=later())] == [number]
+        assert [task.key for task in tasks.list_open_tasks(world.worker, now=later())] == [number]
 
 
 def test_today_sends_as_many_queries_for_nine_tasks_as_for_one() -> None:
@@ -136,7 +144,7 @@ def test_today_sends_as_many_queries_for_nine_tasks_as_for_one() -> None:
         for _ in range(more):
             number = heard(world).voice.thread.number
             opened(world, number)
-            answering.make_commitment(
+            unit_actions.make_commitment(
                 number=number, what="刷墙", due=date(2026, 3, 6), by=world.unit, now=later(hours=2)
             )
         worker.get("/desk/tasks/")

@@ -12,7 +12,7 @@ from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
 
-from mulin.apps.voice.actions import answering, joining
+from mulin.apps.voice.actions import linking, unit_actions
 from mulin.core.access.models import Look
 from tests.apps.care.town import arranged, helps, needs, paired, person, visited
 from tests.apps.voice.test_main_job import delivered, heard, opened
@@ -46,7 +46,7 @@ def test_each_number_links_to_as_many_rows(world: World, time_machine: Any) -> N
     late, promised, done, _waiting = (heard(world).voice.thread.number for _ in range(4))
     for number in (late, promised, done):
         opened(world, number)
-    answering.make_commitment(number=promised, what="刷墙", due=date(2026, 3, 20), by=world.unit, now=later(hours=2))
+    unit_actions.make_commitment(number=promised, what="刷墙", due=date(2026, 3, 20), by=world.unit, now=later(hours=2))
     delivered(world, done)
     time_machine.move_to(later(days=12))
     worker = signed_in("gh-worker", "worker", world.gh)
@@ -146,7 +146,7 @@ def test_a_caller_reads_no_name_and_no_door_of_a_visit_to_confirm(world: World) 
 
 def test_a_unit_sees_its_own_next_steps(world: World) -> None:
     asked, promised = (opened(world, heard(world).voice.thread.number).thread.number for _ in range(2))
-    answering.make_commitment(number=promised, what="刷墙", due=date(2026, 3, 3), by=world.unit, now=later(hours=2))
+    unit_actions.make_commitment(number=promised, what="刷墙", due=date(2026, 3, 3), by=world.unit, now=later(hours=2))
     unit = signed_in("unit-gh-property", None, world.gh)
     assert read_figures(unit) == {"待签收": 1, "待承诺时限": 0, "待办结": 1, "今天到期": 1, "已逾期": 0}
     links = [href for _row, href in unit.get("/desk/").context["rows"]]
@@ -177,7 +177,7 @@ def test_a_matter_raised_twice_is_a_topic_for_two_weeks(world: World, worker: Cl
     first, second, other = (heard(world).voice.thread.number for _ in range(3))
     opened(world, first)
     opened(world, other)
-    joining.link_voice_to_matter(voice=second, matter=first, by=world.worker, now=later(hours=2))
+    linking.link_voice_to_matter(voice=second, matter=first, by=world.worker, now=later(hours=2))
     assert [(one.number, one.voices) for one in worker.get("/desk/").context["topics"]] == [(first, 2)]
     time_machine.move_to(later(days=15))
     assert signed_in("gh-worker", "worker", world.gh).get("/desk/").context["topics"] == []

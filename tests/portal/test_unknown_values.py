@@ -10,15 +10,15 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.nearby import news
-from mulin.apps.nearby.queries.standing import list_facility_changes
+from mulin.apps.nearby.queries.coverage import list_facility_changes
 from mulin.core.access.capabilities import PERMISSIONS
 from mulin.core.gate import SYSTEM, Grant, Viewer
-from mulin.core.news import NewsPeriod
 from mulin.core.places.actions import rename_place
 from mulin.core.places.models import Place
 from mulin.core.practices.actions import disable_optional_features, switch_feature
 from mulin.core.practices.registry import list_switchable_features
-from mulin.core.records import owed
+from mulin.core.publications.news import NewsPeriod
+from mulin.core.records import tasks as records_tasks
 from mulin.core.records.days import to_local_date
 from tests import town
 from tests.browsers import signed_in
@@ -85,6 +85,6 @@ def test_nothing_is_overdue_on_the_first_day_with_every_practice_on(world: World
         if not one.always:
             switch_feature(code=one.code, place=world.street, on=True, by=SYSTEM, now=now)
     grants = tuple(Grant(verb, path) for verb in PERMISSIONS for path in ("BG/", "BG/GH/"))
-    tasks = owed.list_open_tasks(Viewer(ref="login:1", grants=grants), now=now)
+    tasks = records_tasks.list_open_tasks(Viewer(ref="login:1", grants=grants), now=now)
     assert "governance.appraisal" in {task.kind.name for task in tasks}
     assert [(task.kind.name, task.due) for task in tasks if task.due < to_local_date(now)] == []

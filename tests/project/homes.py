@@ -14,7 +14,7 @@ from pathlib import Path
 from django.db import connection
 from django.utils import timezone
 
-from mulin.apps.voice.actions import answering, intake, matters
+from mulin.apps.voice.actions import intake, matters, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.access.actions import grant_role
 from mulin.core.access.models import Login
@@ -54,7 +54,7 @@ def settle() -> Town:
         number=heard[0].number, title="楼道灯", description="坏了", category="shared", klass="ordinary",
         ask=world.property, by=world.worker, now=now,
     )  # fmt: skip
-    answering.make_commitment(
+    unit_actions.make_commitment(
         number=heard[0].number, what="换灯", due=to_local_date(now) + timedelta(days=2), by=world.unit, now=now
     )
     return Town(world, heard[0].number, heard[1].number, kept)

@@ -18,7 +18,7 @@ import pytest
 from django.utils import timezone
 
 from mulin import canon
-from mulin.project.backup import drilling, keys_file, locked, making, manifest, opening, restoring
+from mulin.project.backup import creation, encryption, keys_file, manifest, opening, restore_drill, restoring
 from mulin.project.backup.backup_folder import BackupFolder, BackupRetention
 from mulin.project.backup.keys_file import KeysFile
 from mulin.project.backup.opening import OpenedBackup
@@ -26,21 +26,21 @@ from mulin.project.backup.refusals import Unusable
 from mulin.project.backup.restoring import RestoreResult
 from tests.project.homes import settle
 
-MADE = list[making.BackupResult]()
+MADE = list[creation.BackupResult]()
 IDENTITY = pyrage.x25519.Identity.generate()
 
 
 @pytest.fixture
-def made(transactional_db: None, tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> making.BackupResult:
+def made(transactional_db: None, tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> creation.BackupResult:
     """A set and its keys, made once and copied for each test; the second is sealed."""
     if not MADE:
         settle()
         shelf = BackupFolder(tmp_path_factory.mktemp("made"))
         now = timezone.now()
-        MADE.append(making.create_backup_set(shelf, BackupRetention(), now=now))
+        MADE.append(creation.create_backup_set(shelf, BackupRetention(), now=now))
         sealed = str(IDENTITY.to_public())
         MADE.append(
-            making.create_backup_set(shelf, BackupRetention(), now=now + timedelta(seconds=1), recipient=sealed)
+            creation.create_backup_set(shelf, BackupRetention(), now=now + timedelta(seconds=1), recipient=sealed)
         )
     shutil.copytree(MADE[0].keys.parent.parent, tmp_path / "shelf")
     return replace(
@@ -82,7 +82,7 @@ def part(folder: Path, name: str) -> Path:
     ("harm", "sentence"), [(cut, "后面缺了"), (flip, "被改动过"), (Path.unlink, "少了")], ids=["cut", "flip", "gone"]
 )
 def test_a_harmed_part_is_named(
-    made: making.BackupResult, tmp_path: Path, name: str, harm: Callable[[Path], object], sentence: str
+    made: creation.BackupResult, tmp_path: Path, name: str, harm: Callable[[Path], object], sentence: str
 ) -> None:
     path = part(made.folder, name)
     harm(path)
@@ -94,7 +94,7 @@ def test_a_harmed_part_is_named(
 
 @pytest.mark.parametrize("harm", [cut, flip, Path.unlink])
 def test_a_harmed_photo_is_left_out_and_fails_the_drill(
-    made: making.BackupResult, tmp_path: Path, harm: Callable[[Path], object]
+    made: creation.BackupResult, tmp_path: Path, harm: Callable[[Path], object]
 ) -> None:
     path = part(made.folder / "files", "")
     harm(path)
@@ -103,7 +103,7 @@ def test_a_harmed_photo_is_left_out_and_fails_the_drill(
     assert path.name in found.damaged[0]
     assert (
         path.name
-        in drilling.run_restore_drill(
+        in restore_drill.run_restore_drill(
             BackupFolder(tmp_path / "shelf"), now=timezone.now(), name=made.folder.name
         ).wrong[0]
     )
@@ -111,15 +111,15 @@ def test_a_harmed_photo_is_left_out_and_fails_the_drill(
 
 def test_a_sealed_text_opens_only_unchanged_and_in_its_place() -> None:
     own = {"key": b"k" * 32, "salt": b"s" * 16, "name": UUID(int=7)}
-    data = locked.encrypt_sealed_text(b"words", **own)
-    assert locked.decrypt_sealed_text(data, **own) == b"words"
+    data = encryption.encrypt_sealed_text(b"words", **own)
+    assert encryption.decrypt_sealed_text(data, **own) == b"words"
     for other in ({"key": b"x" * 32}, {"salt": b"x" * 16}, {"name": UUID(int=8)}):
         with pytest.raises(Unusable):
-            locked.decrypt_sealed_text(data, **own | other)
+            encryption.decrypt_sealed_text(data, **own | other)
     for at in range(len(data)):
         for changed in (data[:at], data[:at] + bytes([data[at] ^ 1]) + data[at + 1 :]):
             with pytest.raises(Unusable):
-                locked.decrypt_sealed_text(changed, **own)
+                encryption.decrypt_sealed_text(changed, **own)
 
 
 def write_manifest(folder: Path, **changes: object) -> None:
@@ -130,7 +130,7 @@ def write_manifest(folder: Path, **changes: object) -> None:
     (folder / "manifest.json").write_text(canon.to_canonical_json({**body, "seal": seal}))
 
 
-def test_a_manifest_that_was_touched_is_refused(made: making.BackupResult, tmp_path: Path) -> None:
+def test_a_manifest_that_was_touched_is_refused(made: creation.BackupResult, tmp_path: Path) -> None:
     path = made.folder / "manifest.json"
     whole = path.read_text()
     for text in (whole.replace('"files":1', '"files":2'), whole[:-20], "[]", "", "null", '{"app":"mulin","format":1}'):
@@ -141,7 +141,7 @@ def test_a_manifest_that_was_touched_is_refused(made: making.BackupResult, tmp_p
         both(error)
 
 
-def test_foreign_and_newer_sets_are_refused(made: making.BackupResult, tmp_path: Path) -> None:
+def test_foreign_and_newer_sets_are_refused(made: creation.BackupResult, tmp_path: Path) -> None:
     write_manifest(made.folder, app="other")
     with pytest.raises(Unusable, match="不是睦邻的备份") as error:
         open_it(made.folder, tmp_path)
@@ -161,14 +161,14 @@ def refused(found: OpenedBackup, keys: KeysFile) -> RestoreResult:
     return restoring.restore_backup_set(found, keys, now=timezone.now(), step=lambda _text: None)
 
 
-def test_a_set_with_migrations_nobody_here_knows_is_newer(made: making.BackupResult, tmp_path: Path) -> None:
+def test_a_set_with_migrations_nobody_here_knows_is_newer(made: creation.BackupResult, tmp_path: Path) -> None:
     write_manifest(made.folder, migrations=[*made.manifest.migrations, ["voice", "0999_from_the_future"]])
     with pytest.raises(Unusable, match=r"voice\.0999_from_the_future.*先升级") as error:
         refused(open_it(made.folder, tmp_path), keys_of(made.keys, tmp_path))
     both(error)
 
 
-def test_another_kind_of_database_is_named(made: making.BackupResult, tmp_path: Path) -> None:
+def test_another_kind_of_database_is_named(made: creation.BackupResult, tmp_path: Path) -> None:
     other = "sqlite" if made.manifest.engine == "postgresql" else "postgresql"
     write_manifest(made.folder, engine=other)
     with pytest.raises(Unusable, match="mulin move") as error:
@@ -176,7 +176,7 @@ def test_another_kind_of_database_is_named(made: making.BackupResult, tmp_path: 
     both(error)
 
 
-def test_keys_that_do_not_belong_to_the_set_are_refused(made: making.BackupResult, tmp_path: Path) -> None:
+def test_keys_that_do_not_belong_to_the_set_are_refused(made: creation.BackupResult, tmp_path: Path) -> None:
     found, keys = open_it(made.folder, tmp_path), keys_of(made.keys, tmp_path)
     assert len(keys.keys) == found.manifest.counts["records_sealed"]
     restoring.fit(found, keys)
@@ -190,7 +190,7 @@ def test_keys_that_do_not_belong_to_the_set_are_refused(made: making.BackupResul
         both(error)
 
 
-def test_a_keys_file_that_is_cut_or_touched_is_refused(made: making.BackupResult, tmp_path: Path) -> None:
+def test_a_keys_file_that_is_cut_or_touched_is_refused(made: creation.BackupResult, tmp_path: Path) -> None:
     whole = made.keys.read_bytes()
     for data in (whole[:-7], whole[: len(whole) // 2], b"", b"no gzip", whole[:-1] + bytes([whole[-1] ^ 1])):
         made.keys.write_bytes(data)
@@ -201,7 +201,7 @@ def test_a_keys_file_that_is_cut_or_touched_is_refused(made: making.BackupResult
         keys_of(tmp_path / "nothing", tmp_path)
 
 
-def test_sealed_sets_want_their_own_identity(made: making.BackupResult, tmp_path: Path) -> None:
+def test_sealed_sets_want_their_own_identity(made: creation.BackupResult, tmp_path: Path) -> None:
     sealed = made.folder.parent / MADE[1].folder.name
     own, other, none = tmp_path / "own", tmp_path / "other", tmp_path / "none"
     own.write_text(f"# mine\n{IDENTITY}\n")
@@ -228,13 +228,15 @@ def test_sealed_sets_want_their_own_identity(made: making.BackupResult, tmp_path
 
 def test_a_recipient_that_is_none_is_refused(transactional_db: None, tmp_path: Path) -> None:
     with pytest.raises(Unusable, match="age 公钥") as error:
-        making.create_backup_set(
+        creation.create_backup_set(
             BackupFolder(tmp_path), BackupRetention(), now=timezone.now(), recipient="age1nonsense"
         )
     both(error)
 
 
-def test_an_archive_is_opened_only_when_it_is_whole_and_stays_inside(made: making.BackupResult, tmp_path: Path) -> None:
+def test_an_archive_is_opened_only_when_it_is_whole_and_stays_inside(
+    made: creation.BackupResult, tmp_path: Path
+) -> None:
     packed = tmp_path / "set.tar"
     with tarfile.open(packed, "w") as archive:
         archive.add(made.folder, made.folder.name)
@@ -259,7 +261,7 @@ def test_an_archive_is_opened_only_when_it_is_whole_and_stays_inside(made: makin
     assert not (tmp_path / "out").exists()
 
 
-def test_a_file_name_that_leads_out_of_the_set_is_refused(made: making.BackupResult, tmp_path: Path) -> None:
+def test_a_file_name_that_leads_out_of_the_set_is_refused(made: creation.BackupResult, tmp_path: Path) -> None:
     (tmp_path / "shelf" / "outside").write_bytes(b"x")
     listed = made.folder / "files.jsonl"
     listed.write_text(json.dumps(["../../../outside", 1, hashlib.sha256(b"x").hexdigest()]) + "\n")

@@ -12,7 +12,7 @@ from django.utils import timezone
 from mulin.apps.voice.actions import intake
 from mulin.core.people.models import Person
 from mulin.core.records import attachments
-from mulin.project.backup import copies, making, manifest, opening, restoring, status
+from mulin.project.backup import copies, creation, manifest, opening, restoring, status
 from mulin.project.backup.backup_folder import BackupFolder, BackupRetention
 from mulin.project.backup.refusals import Unusable
 from mulin.project.cli import main
@@ -34,9 +34,9 @@ def shelf(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> BackupFolder:
     return BackupFolder(tmp_path / "backups")
 
 
-def night(shelf: BackupFolder, days: int) -> making.BackupResult:
+def night(shelf: BackupFolder, days: int) -> creation.BackupResult:
     now = timezone.now() + days * DAY
-    made = making.create_backup_set(shelf, BackupRetention(), now=now)
+    made = creation.create_backup_set(shelf, BackupRetention(), now=now)
     copies.copy_backup_to_mirrors(made, status.read_backup_settings(), now=now)
     return made
 

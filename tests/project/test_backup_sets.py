@@ -17,7 +17,7 @@ from django.utils import timezone
 
 from mulin.core.records.models import Chain, Entry, Sealed, SealKey
 from mulin.core.records.writing import write_to_register
-from mulin.project.backup import making, manifest, status
+from mulin.project.backup import creation, manifest, status
 from mulin.project.backup.backup_folder import (
     BackupFolder,
     BackupRetention,
@@ -42,7 +42,7 @@ def shelf(tmp_path: Path) -> BackupFolder:
     return BackupFolder(tmp_path / "backups")
 
 
-def plain(made: making.BackupResult) -> bytes:
+def plain(made: creation.BackupResult) -> bytes:
     """Everything a thief of the set could read, unsqueezed and undumped."""
     out = b""
     for path in sorted(made.folder.rglob("*")):
@@ -62,7 +62,7 @@ def test_a_set_holds_neither_keys_nor_words_nor_sessions(town: Town, shelf: Back
     session = SessionStore()
     session["who"] = "somebody"
     session.save()
-    made = making.create_backup_set(shelf, RULE, now=timezone.now())
+    made = creation.create_backup_set(shelf, RULE, now=timezone.now())
     found = plain(made)
     assert "王桂芳".encode() in found
     assert town.first.encode() in found
@@ -79,7 +79,7 @@ def test_a_set_holds_neither_keys_nor_words_nor_sessions(town: Town, shelf: Back
 
 
 def test_manifest_counts_what_was_there(town: Town, shelf: BackupFolder) -> None:
-    made = making.create_backup_set(shelf, RULE, now=timezone.now())
+    made = creation.create_backup_set(shelf, RULE, now=timezone.now())
     closed = manifest.read_manifest(made.folder)
     chain = Chain.objects.get(name="register")
     assert closed.heads["register"] == [chain.seq, chain.head]
@@ -96,13 +96,13 @@ def test_manifest_counts_what_was_there(town: Town, shelf: BackupFolder) -> None
 
 def test_files_that_are_there_already_are_linked(town: Town, shelf: BackupFolder) -> None:
     now = timezone.now()
-    first = making.create_backup_set(shelf, RULE, now=now)
-    second = making.create_backup_set(shelf, RULE, now=now + timedelta(seconds=1))
+    first = creation.create_backup_set(shelf, RULE, now=now)
+    second = creation.create_backup_set(shelf, RULE, now=now + timedelta(seconds=1))
     one, other = (made.folder / "files" / town.photo.path for made in (first, second))
     assert one.stat().st_ino == other.stat().st_ino
     (first.folder / "files" / town.photo.path).unlink()
     (second.folder / "files" / town.photo.path).write_bytes(b"cut")
-    third = making.create_backup_set(shelf, RULE, now=now + timedelta(seconds=2))
+    third = creation.create_backup_set(shelf, RULE, now=now + timedelta(seconds=2))
     assert (third.folder / "files" / town.photo.path).stat().st_size == town.photo.size
 
 
@@ -127,7 +127,7 @@ def test_a_set_is_whole_while_others_write(town: Town, shelf: BackupFolder) -> N
     try:
         while Entry.objects.count() < before + 9:
             stop.wait(0.01)
-        closed = making.create_backup_set(shelf, RULE, now=timezone.now()).manifest
+        closed = creation.create_backup_set(shelf, RULE, now=timezone.now()).manifest
     finally:
         stop.set()
         writer.join()
@@ -146,7 +146,7 @@ def test_what_a_killed_backup_left_goes_and_is_never_taken_for_a_set(town: Town,
     assert status.find_latest_backup(shelf.root) is None
     with pytest.raises(Unusable, match="没有做完"):
         manifest.read_manifest(unfinished)
-    making.create_backup_set(shelf, RULE, now=timezone.now())
+    creation.create_backup_set(shelf, RULE, now=timezone.now())
     assert not half.exists()
     assert len(shelf.list_complete_sets()) == 1
 
@@ -158,7 +158,7 @@ def test_plain_copies_of_a_killed_run_go_at_the_next(
     left = tmp_path / "tmp" / "backup-killed"
     left.mkdir(parents=True)
     (left / "copy.sqlite3").write_bytes(SAID.encode())
-    making.create_backup_set(shelf, RULE, now=timezone.now())
+    creation.create_backup_set(shelf, RULE, now=timezone.now())
     assert list((tmp_path / "tmp").iterdir()) == []
 
 
@@ -230,6 +230,6 @@ def test_a_rule_nobody_can_read_is_refused(text: str) -> None:
 
 
 def test_only_the_owner_reads_sets_and_keys(town: Town, shelf: BackupFolder) -> None:
-    made = making.create_backup_set(shelf, RULE, now=timezone.now())
+    made = creation.create_backup_set(shelf, RULE, now=timezone.now())
     for path in [made.keys, *made.folder.rglob("*"), *shelf.root.iterdir()]:
         assert path.stat().st_mode & 0o077 == 0, path

@@ -13,7 +13,7 @@ import pytest
 from django.db import connection
 from django.utils import timezone
 
-from mulin.project.backup import making
+from mulin.project.backup import creation
 from mulin.project.backup.backup_folder import BackupFolder, BackupRetention
 from tests import migrated
 from tests.cluster import empty_database
@@ -81,7 +81,7 @@ def restored_at_last(places: list[tuple[str, str, str]], tmp_path: Path) -> None
     """Cut a restore off at each place in turn, then let one run through."""
     town = settle()
     shelf = BackupFolder(tmp_path / "backups")
-    made = making.create_backup_set(shelf, BackupRetention(), now=timezone.now())
+    made = creation.create_backup_set(shelf, BackupRetention(), now=timezone.now())
     connection.close()
     with new_home(tmp_path / "new") as home:
         words = ("restore", str(shelf.root), "--to-home", str(home.folder))
@@ -134,7 +134,7 @@ def without_room(here: Home, *words: str) -> None:
 def test_a_disk_that_is_full_is_named_and_nothing_half_stays(tmp_path: Path) -> None:
     settle()
     shelf = BackupFolder(tmp_path / "backups")
-    making.create_backup_set(shelf, BackupRetention(), now=timezone.now())
+    creation.create_backup_set(shelf, BackupRetention(), now=timezone.now())
     connection.close()
     with new_home(tmp_path / "new") as home:
         without_room(home, "restore", str(shelf.root), "--to-home", str(home.folder))

@@ -19,21 +19,21 @@ from django.db import connection
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.voice.actions import answering, intake, judging, matters
+from mulin.apps.voice.actions import evaluations, intake, matters, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import CallRequest, Commitment, Voice
 from mulin.core.access import actions as access
-from mulin.core.access import rights_paper
+from mulin.core.access import data_request_documents
 from mulin.core.access.models import Login
-from mulin.core.exports import NOBODY
+from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.groups.actions import add_group_member, appoint_to_office
 from mulin.core.meetings import actions as meetings
-from mulin.core.meetings.actions.calling import call_meeting, create_meeting
-from mulin.core.meetings.actions.signing import sign_in_attendee
+from mulin.core.meetings.actions.attendance import sign_in_attendee
+from mulin.core.meetings.actions.scheduling import call_meeting, create_meeting
 from mulin.core.people import actions as people
 from mulin.core.people import personal_data, queries
-from mulin.core.people.actions.rights import Correction
+from mulin.core.people.actions.data_requests import Correction
 from mulin.core.people.models import Person
 from mulin.core.records import attachments, checks, vacuum
 from mulin.core.records.days import to_local_date
@@ -93,21 +93,21 @@ def _live_through(town: world.World, her: Person, caplog: pytest.LogCaptureFixtu
         by=town.worker,
         now=now,
     )
-    answering.make_commitment(number=number, what="装门", due=to_local_date(now), by=town.unit, now=now)
-    wanted = answering.request_call_to_speaker(number=number, text="在家吗", by=town.unit, now=now)
+    unit_actions.make_commitment(number=number, what="装门", due=to_local_date(now), by=town.unit, now=now)
+    wanted = unit_actions.request_call_to_speaker(number=number, text="在家吗", by=town.unit, now=now)
     matters.record_call_outcome(request=wanted, outcome=WORDS["call"], by=town.worker, now=now)
-    answering.deliver_commitment(
+    unit_actions.deliver_commitment(
         number=number,
         commitment=Commitment.objects.get().uuid,
         text="装好了",
-        photos=[answering.Photo(world.photo())],
+        photos=[unit_actions.Photo(world.photo())],
         by=town.unit,
         now=now,
     )
-    judging.record_evaluation(
+    evaluations.record_evaluation(
         voice=number, heard=True, solved=True, satisfied=5, how="card", comment=WORDS["comment"], by=herself, now=now
     )
-    judging.reopen_closed_matter(voice=number, text=WORDS["again"], by=herself, now=now)
+    evaluations.reopen_closed_matter(voice=number, text=WORDS["again"], by=herself, now=now)
     answered = _say(town, "另一件", speaker=speaker)
     intake.answer_voice_directly(number=answered.thread.number, text=WORDS["answer"], by=town.worker, now=now)
     _say(town, "留了名字的一件", speaker=Speaker(name=NAME, phone=PHONE))
@@ -283,7 +283,7 @@ def test_one_person_is_forgotten_everywhere(
     )
     for person in Person.objects.all():
         _is_told_truly(person)
-    told = rights_paper.build_data_copy_json_response(
+    told = data_request_documents.build_data_copy_json_response(
         her, personal_data.collect_personal_data(her), now=now, discloses=NOBODY
     ).content.decode()
     missing = [canary for canary in CANARIES if canary not in told and canary != "门牌名单丙子狗"]

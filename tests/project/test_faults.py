@@ -12,7 +12,7 @@ import pytest
 from django.core.exceptions import ImproperlyConfigured
 from django.http.request import split_domain_port, validate_host
 
-from mulin.project import addresses, migrating
+from mulin.project import address_parsing, migrating
 from mulin.project.cli import main
 from tests.project.homes import Home
 
@@ -34,8 +34,8 @@ pytestmark = pytest.mark.once
     ],
 )
 def test_hosts_as_typed_admit_the_browser_and_nobody_else(typed: str, header: str) -> None:
-    assert validate_host(split_domain_port(header)[0], addresses.parse_allowed_hosts(typed))
-    assert not validate_host("other.example", addresses.parse_allowed_hosts(typed))
+    assert validate_host(split_domain_port(header)[0], address_parsing.parse_allowed_hosts(typed))
+    assert not validate_host("other.example", address_parsing.parse_allowed_hosts(typed))
 
 
 @pytest.mark.parametrize(
@@ -48,19 +48,19 @@ def test_hosts_as_typed_admit_the_browser_and_nobody_else(typed: str, header: st
     ],
 )
 def test_the_first_steward_is_sent_to_the_address_that_people_type(typed: str, origin: str) -> None:
-    assert addresses.build_site_origin(typed, https=origin.startswith("https")) == origin
+    assert address_parsing.build_site_origin(typed, https=origin.startswith("https")) == origin
 
 
 @pytest.mark.parametrize("typed", ["https://", "a..b", "[x"])
 def test_what_is_no_host_is_named(typed: str) -> None:
     with pytest.raises(ImproperlyConfigured, match="MULIN_HOSTS"):
-        addresses.parse_allowed_hosts(typed)
+        address_parsing.parse_allowed_hosts(typed)
 
 
 @pytest.mark.parametrize("password", ["hush#x", "hush/x", "12/hush", "12?hush", "[hush", "hush／x"])
 def test_a_password_that_breaks_the_address_is_not_quoted(password: str) -> None:
     with pytest.raises(ImproperlyConfigured) as refusal:
-        addresses.parse_database_url(f"postgresql://app:{password}@db.invalid/mulin")
+        address_parsing.parse_database_url(f"postgresql://app:{password}@db.invalid/mulin")
     assert "hush" not in str(refusal.value)
 
 

@@ -12,7 +12,7 @@ import pytest
 from mulin.apps.voice.models import Voice
 from mulin.core.gate import SYSTEM
 from mulin.core.records import checks
-from mulin.project import cli, messages, spreadsheet
+from mulin.project import cli, message_import, spreadsheet
 from tests.world import NOON, World, build
 
 HEAD = ["留言编号", "留言用户", "留言主题", "留言时间", "留言详情"]
@@ -25,7 +25,7 @@ def world(db: None) -> World:
 
 @pytest.fixture
 def _small_batches(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(messages, "BATCH", 20)
+    monkeypatch.setattr(message_import, "BATCH", 20)
 
 
 def written(path: Path, rows: list[list[object]], encoding: str = "utf-8-sig") -> Path:
@@ -34,9 +34,9 @@ def written(path: Path, rows: list[list[object]], encoding: str = "utf-8-sig") -
     return path
 
 
-def run(path: Path, world: World, **more: object) -> messages.MessageImportResult:
+def run(path: Path, world: World, **more: object) -> message_import.MessageImportResult:
     given = {"place": world.gh, "by": SYSTEM, "now": NOON, "chosen": {}, "dry": False, **more}
-    return messages.import_messages_file(path, **given)
+    return message_import.import_messages_file(path, **given)
 
 
 def rows(count: int) -> list[list[object]]:
@@ -91,7 +91,7 @@ def test_three_broken_rows_of_many_are_named_and_the_rest_comes_in(tmp_path: Pat
     outcome = run(written(tmp_path / "m.csv", given), world)
     assert outcome.new == 27
     assert [line for line, _why, _cells in outcome.rejected] == [7, 27, 31]
-    messages.write_rejects_file(tmp_path / "back.csv", outcome)
+    message_import.write_rejects_file(tmp_path / "back.csv", outcome)
     back = (tmp_path / "back.csv").read_text("utf-8-sig")
     assert "不是时间" in back
     assert "没有说的话" in back
@@ -118,7 +118,7 @@ def test_every_fault_of_a_row_is_sent_back_by_column(tmp_path: Path, world: Worl
     assert line == 3
     assert re.findall("没有说的话|听到的时间不能在将来", why) == ["没有说的话", "听到的时间不能在将来"]
     assert why.count("：") == 2
-    messages.write_rejects_file(tmp_path / "back.csv", outcome)
+    message_import.write_rejects_file(tmp_path / "back.csv", outcome)
     assert why in (tmp_path / "back.csv").read_text("utf-8-sig")
 
 
@@ -155,7 +155,7 @@ def test_what_is_no_table_is_refused_in_words(tmp_path: Path, world: World, name
 def test_a_formula_stays_text(tmp_path: Path, world: World) -> None:
     given = [[1, "=cmd|' /C calc'!A0", "=1+1", "x", "=SUM(A1)"]]
     outcome = run(written(tmp_path / "m.csv", given), world)
-    messages.write_rejects_file(tmp_path / "back.csv", outcome)
+    message_import.write_rejects_file(tmp_path / "back.csv", outcome)
     assert "'=SUM(A1)" in (tmp_path / "back.csv").read_text("utf-8-sig")
 
 

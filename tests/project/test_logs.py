@@ -13,7 +13,7 @@ from django.test import Client, RequestFactory
 from django.utils.functional import SimpleLazyObject
 from gunicorn.config import Config
 
-from mulin.portal import frame
+from mulin.portal import context_processors
 from mulin.project.log_format import JsonFormatter
 from mulin.project.logs import GunicornLogger, classify_visitor
 
@@ -121,7 +121,7 @@ def test_a_page_of_trouble_shows_the_number_that_the_log_knows(lines: Lines, mon
     def broken() -> None:
         raise ValueError(CANARY)
 
-    monkeypatch.setattr(frame, "get_site_contact", broken)
+    monkeypatch.setattr(context_processors, "get_site_contact", broken)
     client = Client(raise_request_exception=False)
     answer = client.get("/", {"q": CANARY})
     assert answer.status_code == 500

@@ -12,20 +12,20 @@ from django.db import connection
 from django.utils import timezone
 
 from mulin.apps.culture import ffmpeg
-from mulin.apps.culture.actions import lessons, uploading
+from mulin.apps.culture.actions import lessons, recording_uploads
 from mulin.apps.culture.models import Lesson
 from mulin.apps.voice.models import Voice
 from mulin.core import storage
 from mulin.core.jobs.running import run_next_job
-from mulin.core.people.erasing import erase_person
+from mulin.core.people.erasure import erase_person
 from mulin.core.records import attachments, file_checks
 from mulin.core.records.models import Attachment
-from mulin.project.backup import drilling, making
+from mulin.project.backup import creation, restore_drill
 from mulin.project.backup.backup_folder import BackupFolder, BackupRetention
 from mulin.project.imports import staging
 from mulin.project.moving.files import move_stored_files
 from mulin.project.moving.target import NotMoved
-from mulin.project.serving import presence
+from mulin.project.serving import peer_checks
 from tests.object_store import make_bucket, start_store, take_away, use
 from tests.project.homes import Town, new_home, settle
 from tests.trust.test_database_busy import carried
@@ -125,7 +125,7 @@ def test_a_recording_arrives_in_pieces_on_one_server_and_is_finished_on_another(
         words=lessons.LessonContent("量血压", "先歇五分钟。"), place=town.world.gh, by=by, now=now
     ).number
     have = [
-        uploading.receive_upload_chunk(
+        recording_uploads.receive_upload_chunk(
             number=number, size=len(data), mark="m", offset=at, data=[data[at:to]], by=by, now=now
         )
         for at, to in ((0, 1000), (0, 1000), (1000, None))
@@ -142,14 +142,14 @@ def test_verify_and_backup_name_a_photo_that_the_store_lost(town: Town, tmp_path
     assert list(file_checks.verify_attachment_files()) == []
     storage.delete_file(town.photo.path)
     assert [town.photo.path in str(one) for one in file_checks.verify_attachment_files()] == [True]
-    assert making.create_backup_set(BackupFolder(tmp_path), BackupRetention(), now=timezone.now()).manifest.missing == [
-        town.photo.path
-    ]
+    assert creation.create_backup_set(
+        BackupFolder(tmp_path), BackupRetention(), now=timezone.now()
+    ).manifest.missing == [town.photo.path]
 
 
 def test_no_backup_is_made_without_the_store(town: Town, store: dict[str, str], tmp_path: Path) -> None:
     with take_away(store), pytest.raises(storage.StorageUnavailable):
-        making.create_backup_set(BackupFolder(tmp_path), BackupRetention(), now=timezone.now())
+        creation.create_backup_set(BackupFolder(tmp_path), BackupRetention(), now=timezone.now())
     assert BackupFolder(tmp_path).list_complete_sets() == []
 
 
@@ -158,10 +158,10 @@ def test_a_backup_comes_back_into_an_unused_prefix_without_what_was_erased_since
 ) -> None:
     shelf, now = BackupFolder(tmp_path / "backups"), timezone.now()
     stays = attachments.create_attachment(town.photo.thread, photo("navy"), role="photo", now=now)
-    old = making.create_backup_set(shelf, BackupRetention(), now=now - timedelta(hours=1))
+    old = creation.create_backup_set(shelf, BackupRetention(), now=now - timedelta(hours=1))
     assert (old.manifest.files, old.manifest.missing) == (2, [])
     attachments.delete_attachment(town.photo, by=town.world.worker, now=now)
-    new = making.create_backup_set(shelf, BackupRetention(), now=timezone.now())
+    new = creation.create_backup_set(shelf, BackupRetention(), now=timezone.now())
     with new_home(tmp_path / "new") as home:
         words = ("restore", str(old.folder), "--keys", str(new.keys), "--to-home", str(home.folder))
         home.extra = store
@@ -175,7 +175,7 @@ def test_a_backup_comes_back_into_an_unused_prefix_without_what_was_erased_since
         assert list(file_checks.verify_attachment_files()) == []
     for name, value in store.items():
         monkeypatch.setenv(name, value)
-    assert drilling.run_restore_drill(shelf, now=timezone.now()).wrong == ()
+    assert restore_drill.run_restore_drill(shelf, now=timezone.now()).wrong == ()
     assert list_names() == [stays.path], "the drill leaves the living store alone"
 
 
@@ -185,9 +185,9 @@ def test_files_move_into_the_store_and_back_and_erased_ones_stay_away(store: dic
         stays = attachments.create_attachment(town.photo.thread, photo("navy"), role="photo", now=timezone.now())
         with pytest.raises(NotMoved, match="No object store is set"):
             move_stored_files(into_store=True, progress=print)
-    assert "names files that are not in" in presence.check_storage_matches_database()
+    assert "names files that are not in" in peer_checks.check_storage_matches_database()
     assert move_stored_files(into_store=True, progress=print)[0] == 2
-    assert (presence.check_storage_matches_database(), list(file_checks.verify_attachment_files())) == ("", [])
+    assert (peer_checks.check_storage_matches_database(), list(file_checks.verify_attachment_files())) == ("", [])
     attachments.delete_attachment(town.photo, by=town.world.worker, now=timezone.now())
     assert move_stored_files(into_store=True, progress=print)[0] == 1
     assert list_names() == [stays.path]
@@ -198,8 +198,8 @@ def test_files_move_into_the_store_and_back_and_erased_ones_stay_away(store: dic
 
 
 def test_the_prefix_of_another_street_is_refused(town: Town) -> None:
-    storage.save_file(presence.OWNER, b"0" * 64)
-    assert "files of another street" in presence.check_storage_matches_database()
+    storage.save_file(peer_checks.OWNER, b"0" * 64)
+    assert "files of another street" in peer_checks.check_storage_matches_database()
     with pytest.raises(NotMoved, match="files of another street"):
         move_stored_files(into_store=True, progress=print)
 
@@ -207,10 +207,10 @@ def test_the_prefix_of_another_street_is_refused(town: Town) -> None:
 @pytest.mark.postgresql
 def test_a_second_server_joins_only_through_the_same_store(town: Town, store: dict[str, str]) -> None:
     try:
-        assert presence.WorkerPresence().join() == ""
-        assert presence.find_server_conflict() == ""
+        assert peer_checks.WorkerPresence().join() == ""
+        assert peer_checks.find_server_conflict() == ""
         for other in ({}, store | {"MULIN_S3_PREFIX": "b"}):
             with use(other):
-                assert "does not share the files" in presence.WorkerPresence().join()
+                assert "does not share the files" in peer_checks.WorkerPresence().join()
     finally:
         connection.close()

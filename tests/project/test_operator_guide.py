@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from django.test import Client
 
-from mulin.core.csv_export import build_csv
+from mulin.core.exports.spreadsheets import build_csv
 from mulin.core.places.models import Place
 from mulin.project import cli
 from mulin.project.checking.environment import KNOWN_VARIABLES

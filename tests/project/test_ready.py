@@ -9,7 +9,7 @@ import pytest
 
 from mulin import __version__
 from mulin.project.cli import main
-from mulin.project.ready import SLOW_LIBRARIES
+from mulin.project.django_setup import SLOW_LIBRARIES
 from tests.project.homes import Home
 
 pytestmark = pytest.mark.once

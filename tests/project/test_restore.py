@@ -13,13 +13,13 @@ import pytest
 from django.db import connection
 from django.utils import timezone
 
-from mulin.apps.culture import films
+from mulin.apps.culture import recording_storage
 from mulin.apps.voice.actions import intake
-from mulin.core.people.erasing import erase_person
+from mulin.core.people.erasure import erase_person
 from mulin.core.people.models import Person
 from mulin.core.records import attachments
 from mulin.core.records.models import Entry
-from mulin.project.backup import drilling, making, manifest, status
+from mulin.project.backup import creation, manifest, restore_drill, status
 from mulin.project.backup.backup_folder import BackupFolder, BackupRetention
 from mulin.project.backup.command import create_backup_key
 from tests.project.homes import SAID, SECOND, Home, Town, new_home, settle
@@ -74,7 +74,7 @@ def test_an_old_set_with_the_newest_keys_gives_back_only_what_was_not_erased(
     assert create_backup_key(identity) == 0
     key = capsys.readouterr().out.split("MULIN_BACKUP_RECIPIENT=")[1].split()[0]
     now = timezone.now() - timedelta(hours=1)
-    old = making.create_backup_set(shelf, RULE, now=now, recipient=key)
+    old = creation.create_backup_set(shelf, RULE, now=now, recipient=key)
     seq = Entry.objects.count()
     everything = b"".join(path.read_bytes() for path in shelf.root.rglob("*") if path.is_file())
     assert "王桂芳".encode() not in everything
@@ -83,7 +83,7 @@ def test_an_old_set_with_the_newest_keys_gives_back_only_what_was_not_erased(
     intake.withdraw_voice(number=town.second, by=town.world.worker, now=timezone.now(), forget=True)
     attachments.delete_attachment(town.photo, by=town.world.worker, now=timezone.now())
     erase_person(person=Person.objects.get(name="李志强"), by=town.world.worker, now=timezone.now())
-    new = making.create_backup_set(shelf, RULE, now=timezone.now(), recipient=key)
+    new = creation.create_backup_set(shelf, RULE, now=timezone.now(), recipient=key)
 
     packed = tmp_path / "set.tar"
     subprocess.run(["tar", "cf", str(packed), "-C", str(shelf.sets), old.folder.name], check=True)
@@ -113,7 +113,7 @@ def test_an_old_set_with_the_newest_keys_gives_back_only_what_was_not_erased(
 
 
 def test_what_differs_from_the_manifest_is_not_put_in_place(town: Town, shelf: BackupFolder, tmp_path: Path) -> None:
-    made = making.create_backup_set(shelf, RULE, now=timezone.now())
+    made = creation.create_backup_set(shelf, RULE, now=timezone.now())
     (made.folder / "manifest.json").unlink()
     counts = {**made.manifest.counts, "people_person": 3, "no_such_table": 1}
     manifest.write_manifest(made.folder, replace(made.manifest, counts=counts))
@@ -134,22 +134,29 @@ def test_what_differs_from_the_manifest_is_not_put_in_place(town: Town, shelf: B
 def test_a_drill_restores_looks_and_writes_down_what_it_saw(
     town: Town, shelf: BackupFolder, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    films.get_recordings_folder().mkdir()
+    recording_storage.get_recordings_folder().mkdir()
     for name in ("film.mp4", "sound.mp3"):
-        (films.get_recordings_folder() / name).write_bytes(b"recorded")
-    run, unpacked = drilling._run_subprocess, set[str]()
+        (recording_storage.get_recordings_folder() / name).write_bytes(b"recorded")
+    run, unpacked = restore_drill._run_subprocess, set[str]()
 
     def watched(command: list[str], env: dict[str, str]) -> subprocess.CompletedProcess[str]:
         unpacked.update(path.name for path in Path(env["MULIN_HOME"]).glob("files/lessons/*"))
         return run(command, env)
 
-    monkeypatch.setattr(drilling, "_run_subprocess", watched)
+    monkeypatch.setattr(restore_drill, "_run_subprocess", watched)
     assert status.find_latest_drill(shelf.root) is None
-    made = making.create_backup_set(shelf, RULE, now=timezone.now())
+    made = creation.create_backup_set(shelf, RULE, now=timezone.now())
     now = timezone.now()
-    done = drilling.run_restore_drill(shelf, now=now)
+    done = restore_drill.run_restore_drill(shelf, now=now)
     assert done.wrong == ()
-    assert {drilling.VERIFY, drilling.COUNTS, drilling.SIGN_IN, "/", "/desk/people/", "/meetings/"} <= set(done.checked)
+    assert {
+        restore_drill.VERIFY,
+        restore_drill.COUNTS,
+        restore_drill.SIGN_IN,
+        "/",
+        "/desk/people/",
+        "/meetings/",
+    } <= set(done.checked)
     assert done.name == made.folder.name
     assert (made.folder / "files/lessons/film.mp4").exists()
     assert unpacked == {"sound.mp3"}
@@ -158,7 +165,7 @@ def test_a_drill_restores_looks_and_writes_down_what_it_saw(
     assert (kept.name, kept.at, kept.good, kept.checked) == (done.name, now, True, done.checked)
     data = made.folder / made.manifest.get_part("data").name
     data.write_bytes(data.read_bytes()[:-9])
-    failed = drilling.run_restore_drill(shelf, now=now)
+    failed = restore_drill.run_restore_drill(shelf, now=now)
     assert not failed.good
     assert "后面缺了" in " ".join(failed.wrong)
     assert status.find_latest_drill(shelf.root) == replace(failed, seconds=int(failed.seconds * 1000) / 1000)

@@ -15,12 +15,12 @@ from django.core.cache import cache
 from django.core.exceptions import ImproperlyConfigured
 from django.db import connection, connections
 
-from mulin.core import shared_cache
+from mulin.core.db import shared_cache
 from mulin.core.jobs.models import Job
 from mulin.core.practices import state
 from mulin.core.records.days import ZONE
 from mulin.project import nightly
-from mulin.project.serving import presence
+from mulin.project.serving import peer_checks
 from mulin.project.storage_settings import build_storage_settings
 
 READ_VERSION = state._read_switch_version  # tests/conftest.py replaces it
@@ -82,15 +82,15 @@ def test_sixty_streets_of_one_database_begin_the_night_at_sixty_minutes() -> Non
 @pytest.mark.usefixtures("own_connection")
 def test_a_second_server_needs_the_folder_and_the_key_of_the_first(settings: Any, tmp_path: Path) -> None:
     shared, key = settings.MEDIA_ROOT, settings.SECRET_KEY
-    assert presence.WorkerPresence().join() == ""
-    assert presence.WorkerPresence().join() == ""
+    assert peer_checks.WorkerPresence().join() == ""
+    assert peer_checks.WorkerPresence().join() == ""
     settings.SECRET_KEY = "another"
-    assert "another MULIN_SECRET_KEY" in presence.WorkerPresence().join()
+    assert "another MULIN_SECRET_KEY" in peer_checks.WorkerPresence().join()
     settings.SECRET_KEY, settings.MEDIA_ROOT = key, tmp_path / "own"
-    assert f"does not share the files in {tmp_path}/own" in presence.WorkerPresence().join()
+    assert f"does not share the files in {tmp_path}/own" in peer_checks.WorkerPresence().join()
     shutil.rmtree(shared)
     connection.close()  # the others stop
-    assert presence.WorkerPresence().join() == ""
+    assert peer_checks.WorkerPresence().join() == ""
 
 
 @pytest.mark.postgresql

@@ -17,8 +17,8 @@ from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from mulin.project.cli import main
-from mulin.project.serving import obstacles
-from mulin.project.steward import create_or_reset_admin
+from mulin.project.create_admin import create_or_reset_admin
+from mulin.project.serving import preflight
 
 NOW = timezone.now()
 
@@ -85,6 +85,6 @@ def test_the_command_prints_it_once(capsys: pytest.CaptureFixture[str], monkeypa
     assert password
     assert "steward" in told
     assert sign_in_by_password(username="steward", password=password[0], address="127.0.0.1", now=timezone.now())
-    monkeypatch.setattr(obstacles, "count_pending_migrations", lambda: 3)
+    monkeypatch.setattr(preflight, "count_pending_migrations", lambda: 3)
     assert main(["steward", "周敏"]) == 2
     assert "mulin migrate" in capsys.readouterr().err

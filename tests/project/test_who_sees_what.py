@@ -14,12 +14,12 @@ from django.test import Client
 from django.urls import URLPattern, URLResolver, get_resolver
 from django.utils import timezone
 
-from mulin.apps.voice.actions import answering, intake, matters
+from mulin.apps.voice.actions import intake, matters, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.access.backend import LoginBackend
 from mulin.core.access.viewers import SLIPS, build_login_viewer
-from mulin.core.pages import PageAccess
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import PageAccess
 from tests.browsers import signed_in
 from tests.world import World, build
 
@@ -91,8 +91,8 @@ def numbers(world: World) -> dict[str, str]:
         now=now,
     )
     due = to_local_date(now) + timedelta(days=2)
-    answering.make_commitment(number=said[1], what="换灯", due=due, by=world.unit, now=now)
-    answering.request_call_to_speaker(number=said[1], text="在家吗", by=world.unit, now=now)
+    unit_actions.make_commitment(number=said[1], what="换灯", due=due, by=world.unit, now=now)
+    unit_actions.request_call_to_speaker(number=said[1], text="在家吗", by=world.unit, now=now)
     return {"waiting": said[0], "running": said[1]}
 
 

@@ -17,7 +17,7 @@ from django.test import Client
 from django.utils import timezone
 from PIL import Image
 
-from mulin.apps.voice.actions import answering, intake, matters
+from mulin.apps.voice.actions import intake, matters, unit_actions
 from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.core.access import actions
 from mulin.core.gate import SYSTEM
@@ -54,7 +54,7 @@ def number(world: World) -> str:
         by=world.worker, now=now,
     )  # fmt: skip
     due = to_local_date(now) + timedelta(days=2)
-    answering.make_commitment(number=number, what="修好", due=due, by=world.unit, now=now)
+    unit_actions.make_commitment(number=number, what="修好", due=due, by=world.unit, now=now)
     return number
 
 

@@ -17,7 +17,7 @@ from django.core.cache import cache
 from django.db import connection, connections
 from django.utils import timezone
 
-from mulin.apps.voice.actions import answering, intake, judging, matters
+from mulin.apps.voice.actions import evaluations, intake, matters, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Commitment, Evaluation
 from mulin.core.gate import Viewer
@@ -166,7 +166,7 @@ def test_of_eight_judgements_with_one_slip_one_counts_and_of_two_units_one_accep
     )  # fmt: skip
 
     def accept(by: Viewer) -> object:
-        return answering.accept_matter(number=number, by=by, now=now)
+        return unit_actions.accept_matter(number=number, by=by, now=now)
 
     came = at_once(lambda turn: accept((world.unit, world.water_unit)[turn % 2]))
     assert Entry.objects.filter(verb="accepted").count() == 1
@@ -174,23 +174,23 @@ def test_of_eight_judgements_with_one_slip_one_counts_and_of_two_units_one_accep
 
     due = to_local_date(now) + timedelta(days=2)
     came = at_once(
-        lambda turn: answering.make_commitment(number=number, what=f"换灯{turn}", due=due, by=world.unit, now=now)
+        lambda turn: unit_actions.make_commitment(number=number, what=f"换灯{turn}", due=due, by=world.unit, now=now)
     )
     assert not [one for one in came if isinstance(one, Exception) and not isinstance(one, Refusal)]
     left = list(Commitment.objects.filter(delivered_at=None, dropped_at=None))
     for promise in left:
-        answering.deliver_commitment(
+        unit_actions.deliver_commitment(
             number=number,
             commitment=promise.uuid,
             text="换了",
-            photos=[answering.Photo(photo())],
+            photos=[unit_actions.Photo(photo())],
             by=world.unit,
             now=now,
         )
     holder = Viewer(slips=frozenset([number]))
 
     def judge(turn: int) -> object:
-        return judging.record_evaluation(
+        return evaluations.record_evaluation(
             voice=number, heard=True, solved=turn % 2 == 0, satisfied=5, how="slip", by=holder, now=now, key=f"j{turn}"
         )
 

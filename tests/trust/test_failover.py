@@ -18,9 +18,9 @@ from django.db import InternalError, connection, transaction
 from django.test import Client, RequestFactory
 from django.utils import timezone
 
-from mulin.apps.voice.actions import intake, slips
+from mulin.apps.voice.actions import intake, receipts
 from mulin.apps.voice.models import Voice
-from mulin.apps.voice.views import enough
+from mulin.apps.voice.views import rate_limit
 from mulin.core import jobs, storage
 from mulin.core.access.actions.cards import get_or_create_resident_login
 from mulin.core.access.models import Attempt
@@ -28,8 +28,8 @@ from mulin.core.gate import SYSTEM
 from mulin.core.jobs.models import Job, State
 from mulin.core.jobs.running import run_next_job
 from mulin.core.records import attachments, checks, retention_job
-from mulin.portal import errors, frame
-from mulin.project.serving import working
+from mulin.portal import context_processors, errors
+from mulin.project.serving import worker
 from mulin.project.settings import build_database_settings
 from tests.core.jobs import rows
 from tests.sounds import upload, wav
@@ -110,7 +110,7 @@ def test_whichever_commit_is_lost_it_is_stored_once_and_she_gets_her_receipt(
         voice = Voice.objects.latest("pk")
         assert receipt.redirect_chain == [(f"/said/{voice.thread.number}/", 302)]
         assert any(
-            slips.is_receipt_secret_valid(voice, secret) for secret in re.findall(r"\b\w{4}-\w{4}\b", receipt.text)
+            receipts.is_receipt_secret_valid(voice, secret) for secret in re.findall(r"\b\w{4}-\w{4}\b", receipt.text)
         )
         assert list_roles(voice) == ["image"]
     assert stored_unawares >= (2 if stored else 1), "the report's own commit, and the session's after it"
@@ -140,7 +140,7 @@ def test_the_photo_of_a_failed_commit_does_not_stay_as_a_second_copy(world: Worl
 
 
 def test_her_last_report_of_the_day_still_gets_its_receipt(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(enough, "DAILY_LIMIT", 1)
+    monkeypatch.setattr(rate_limit, "DAILY_LIMIT", 1)
     client, sent = open_form(world)
     assert [client.post("/say/", sent | {"key": key}).status_code for key in ("k1", "k1", "k2")] == [302, 302, 422]
     assert Voice.objects.count() == 1
@@ -203,7 +203,7 @@ def test_a_form_without_a_token_promises_nothing_about_twice(world: World) -> No
 @pytest.mark.parametrize("signed_in", [False, True])
 def test_a_reader_gets_a_plain_page_with_the_telephone(world: World, *, signed_in: bool) -> None:
     client, _sent = open_form(world, signed_in=signed_in)
-    cache.delete(frame.DUTY_KEY)  # the outage has lasted more than a minute
+    cache.delete(context_processors.DUTY_KEY)  # the outage has lasted more than a minute
     with refused():
         answers = {path: client.get(path) for path in ("/", "/matters/?q=1", "/say/", "/no-such-page/")}
     for path, answer in answers.items():
@@ -269,10 +269,10 @@ def test_the_worker_and_the_tick_go_on_after_an_outage(
                 trouble.__exit__(None, None, None)
             return self.is_set()
 
-    monkeypatch.setattr(working, "MINUTE", 0)
-    monkeypatch.setattr(working, "run_minute_tick", lambda _now: rows.count(100))
-    monkeypatch.setattr(working.signal, "setitimer", lambda *_: None)
+    monkeypatch.setattr(worker, "MINUTE", 0)
+    monkeypatch.setattr(worker, "run_minute_tick", lambda _now: rows.count(100))
+    monkeypatch.setattr(worker.signal, "setitimer", lambda *_: None)
     trouble.__enter__()
-    working.run_worker_loop(Rests())
+    worker.run_worker_loop(Rests())
     assert "the tick failed" in caplog.messages
     assert (Job.objects.get().state, rows.counted()) == (State.DONE, [1, 1, 1, 1])

@@ -24,11 +24,11 @@ from mulin.core.access.models import Look
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions
 from mulin.core.people.actions.marks import delete_resident_mark
-from mulin.core.people.actions.particulars import remove_identity_number, update_particulars
-from mulin.core.people.handovers import log_data_handover
+from mulin.core.people.actions.personal_details import remove_identity_number, update_particulars
+from mulin.core.people.data_handovers import log_data_handover
 from mulin.core.people.models import IdentityNumber, Mark, Person
 from mulin.engines import typeset
-from mulin.project.backup import making
+from mulin.project.backup import creation
 from mulin.project.backup.backup_folder import BackupFolder, BackupRetention
 from mulin.project.backup.snapshot import locate_postgres_tool
 from tests import world as worlds
@@ -153,7 +153,7 @@ def test_no_number_stands_in_clear_in_the_database_a_file_the_log_or_a_backup(
     worker.post(staged, columns)
     assert Person.objects.filter(name="严阿娣", marks__kind="dibao").exclude(identity_number=None).count() == 1
     assert IdentityNumber.objects.count() == 13
-    making.create_backup_set(BackupFolder(tmp_path / "backups"), BackupRetention(), now=now)
+    creation.create_backup_set(BackupFolder(tmp_path / "backups"), BackupRetention(), now=now)
 
     files = [path for top in (tmp_path, Path(settings.MEDIA_ROOT)) for path in top.rglob("*") if path.is_file()]
     assert {".data", ".problems"} <= {path.suffix for path in files}
@@ -177,10 +177,10 @@ def test_a_restore_brings_numbers_and_marks_back_but_not_those_deleted_since(
     transactional_db: None, tmp_path: Path
 ) -> None:
     roll, shelf, now = build_roll(settle().world), BackupFolder(tmp_path / "backups"), timezone.now()
-    old = making.create_backup_set(shelf, BackupRetention(), now=now - timedelta(hours=1))
+    old = creation.create_backup_set(shelf, BackupRetention(), now=now - timedelta(hours=1))
     remove_identity_number(person=roll["gu"], by=SYSTEM, now=now)
     delete_resident_mark(mark=roll["lu"].marks.get(), by=SYSTEM, now=now)
-    new = making.create_backup_set(shelf, BackupRetention(), now=now)
+    new = creation.create_backup_set(shelf, BackupRetention(), now=now)
     with new_home(tmp_path / "new") as home:
         home.succeeds("restore", str(old.folder), "--keys", str(new.keys), "--to-home", str(home.folder))
         assert home.ask(READ) == "['990101194606300315'] 11"

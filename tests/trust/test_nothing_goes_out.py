@@ -20,7 +20,7 @@ PLUGS = {
     "core/notifications/gateways/provider.py": "loaded only if the operator names an SMS or WeChat provider",
     "core/notifications/gateways/smtp.py": "loaded only if the operator names a mail server",
     "core/storage/s3.py": "loaded only if the operator names an object store",
-    "project/bench/pages/phones.py": "a bench, which asks the servers it started on the loopback address",
+    "project/bench/pages/streaming_load.py": "a bench, which asks the servers it started on the loopback address",
     "project/demo/serving.py": "looks for a free port",
     "project/district/client.py": "asks the streets that were added, and only where MULIN_DISTRICT is set",
     "project/serving/command.py": "sees whether its port is free",

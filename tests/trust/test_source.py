@@ -17,12 +17,12 @@ SOURCE = Path(__file__).resolve().parent.parent.parent / "src" / "mulin"
 SAFE = {
     "apps/reports/by_community.py": "a table of figures, names and links escaped first",
     "apps/reports/map_svg.py": "a map of figures, names and links escaped first",
-    "core/bars.py": "bars of figures, names and links escaped first",
+    "core/web/bar_charts.py": "bars of figures, names and links escaped first",
     "portal/templatetags/mulin.py": "phrases of a heading and pieces of a text, each escaped first",
 }
 # where SQL is put together: from names of our own tables, columns and schemas, never from what somebody sent
 SQL = {
-    "core/access/actions/looks.py": "the lock of one of our own tables",
+    "core/access/actions/access_log.py": "the lock of one of our own tables",
     "core/records/appendonly.py": "triggers on our own tables",
     "core/records/vacuum.py": "removing freed pages",
     "project/backup/": "copies of our own tables",
@@ -32,7 +32,7 @@ SQL = {
 }
 # where a form token is not wanted, and why
 TOKENLESS = {
-    "core/pages.py": "addresses for programs: there whoever asks is a passer-by, so that no cookie can be borrowed",
+    "core/web/pages.py": "addresses for programs: there whoever asks is a passer-by, so that no cookie can be borrowed",
 }
 DANGEROUS = {"eval", "exec", "compile", "__import__"}
 

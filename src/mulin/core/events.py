@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import date, datetime
 
-from mulin.core.publishing import list_event_handlers as list_event_handlers  # noqa: PLC0414 - offered here
-from mulin.core.publishing import publish_event as publish_event  # noqa: PLC0414
-from mulin.core.publishing import subscribe as subscribe  # noqa: PLC0414
+from mulin.core.event_bus import list_event_handlers as list_event_handlers  # noqa: PLC0414 - offered here
+from mulin.core.event_bus import publish_event as publish_event  # noqa: PLC0414
+from mulin.core.event_bus import subscribe as subscribe  # noqa: PLC0414
 
 
 @dataclass(frozen=True)

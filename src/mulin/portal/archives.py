@@ -15,14 +15,14 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext, pgettext
 
-from mulin.core.access.naming import get_public_actor_names
-from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.records import appraisal as appraisals
-from mulin.core.records import provisions, retention
+from mulin.core.access.actor_names import get_public_actor_names
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.records import archive_disposal as appraisals
+from mulin.core.records import retention, retention_laws
 from mulin.core.records.days import to_local_date
 from mulin.core.records.desk import build_retention_columns
 from mulin.core.records.models import Appraisal
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
     Cell,
@@ -100,7 +100,7 @@ def list_archive_classes(request: Request) -> HttpResponse:
             Column(gettext_lazy("状态"), _describe_disposal_state),
         ]
         listing = replace(listing, rows=Appraisal.objects.defer("listed").order_by("-pk"), columns=columns)
-    return serve_list(request, listing, "workbench/list_with_provisions.html", {"provisions": provisions.ARCHIVES})
+    return serve_list(request, listing, "workbench/list_with_provisions.html", {"provisions": retention_laws.ARCHIVES})
 
 
 @declare_page_access(verb=appraisals.VERB, post=True)

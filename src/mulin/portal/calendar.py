@@ -28,17 +28,17 @@ from mulin.apps.election.models import Election
 from mulin.apps.election.queries import public as elections
 from mulin.apps.surveys.models import Survey
 from mulin.core import gate
-from mulin.core.calendar_feed import PAST, FeedEvent
-from mulin.core.calendar_feed import serve_calendar_feed as serve_feed
+from mulin.core.exports.calendar_feed import PAST, FeedEvent
+from mulin.core.exports.calendar_feed import serve_calendar_feed as serve_feed
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.meetings.models import Meeting
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict, list_communities
 from mulin.core.practices.state import get_feature_switches
 from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.fragment_cache import get_cached_fragment
 from mulin.core.records.models import CalendarDay
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.portal.page_cache import cache_public_page, get_cached_rows
 from mulin.portal.preferences import allow_public_caching
 

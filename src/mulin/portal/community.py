@@ -24,9 +24,9 @@ from mulin.apps.election.queries.public import list_elected_officers
 from mulin.apps.press.models import Article
 from mulin.apps.press.models.issues import Issue
 from mulin.apps.press.queries.articles import list_published_articles
-from mulin.apps.press.queries.identity import find_home_photo
+from mulin.apps.press.queries.branding import find_home_photo
 from mulin.apps.voice.models import Matter
-from mulin.apps.voice.queries.counted import count_closed_by_outcome
+from mulin.apps.voice.queries.cached_counts import count_closed_by_outcome
 from mulin.apps.voice.queries.matters import (
     ROW_FIELDS,
     MatterFilters,
@@ -34,25 +34,25 @@ from mulin.apps.voice.queries.matters import (
     count_matters_by_state,
     list_visible_matters,
 )
-from mulin.apps.voice.queries.paging import slice_by_primary_keys
+from mulin.apps.voice.queries.pagination import slice_by_primary_keys
 from mulin.apps.voice.rules.matter import Outcome
 from mulin.core.gate import ANONYMOUS
 from mulin.core.groups.models import Group, GroupKind
-from mulin.core.language import choose_localized_name, is_english_active
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.i18n.language import choose_localized_name, is_english_active
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
 from mulin.core.places.queries import CommunitySummary, find_subdistrict, get_community_or_404, get_community_phone
-from mulin.core.places.walking import has_walking_network
+from mulin.core.places.walking_network import has_walking_network
 from mulin.core.practices.state import get_feature_switches
 from mulin.core.records.days import to_local_date
 from mulin.core.records.fragment_cache import get_cached_fragment
 from mulin.core.records.models import Thread
 from mulin.core.records.queries import find_latest_sealed_day
-from mulin.portal.addresses import describe_thread_kind, get_thread_link
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.portal.calendar import list_upcoming_events
+from mulin.portal.home_outcomes import count_recent_verdicts, list_success_stories
 from mulin.portal.page_cache import cache_public_page, get_cached_rows
-from mulin.portal.results import count_recent_verdicts, list_success_stories
+from mulin.portal.public_pages import describe_thread_kind, get_thread_link
 
 FEW, RUNNING, FRESH = 5, 3, timedelta(days=120)
 CONTACT_GROUP_KINDS = (GroupKind.COMMITTEE, GroupKind.PROPERTY, GroupKind.BRANCH, GroupKind.UNIT)

@@ -17,22 +17,29 @@ from django.utils.text import format_lazy
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.core import gate, measuring, news
-from mulin.core.exports import NOBODY
-from mulin.core.language import is_english_active
-from mulin.core.measured import LANDLESS, NEWCOMERS, IndicatorCell, IndicatorCount, IndicatorHistory
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.pdf_response import render_pdf_response
+from mulin.core import gate
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.exports.pdf_response import render_pdf_response
+from mulin.core.i18n.language import is_english_active
+from mulin.core.indicators import compute
+from mulin.core.indicators.queries import LANDLESS, NEWCOMERS, IndicatorCell, IndicatorCount, IndicatorHistory
 from mulin.core.places.models import Estate, Place
 from mulin.core.places.queries import choose_duty_phone, get_community_title
 from mulin.core.practices.state import get_feature_switches
-from mulin.core.records import definitions, figures
-from mulin.core.records.definitions import DISTANCES, Aggregation, IndicatorDefinition, MonthRange, Observation
+from mulin.core.publications import news
+from mulin.core.records import figures, indicator_definitions
+from mulin.core.records.indicator_definitions import (
+    DISTANCES,
+    Aggregation,
+    IndicatorDefinition,
+    MonthRange,
+    Observation,
+)
 from mulin.core.records.models import Measured, Thread
 from mulin.core.records.queries import find_latest_sealed_day
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines.typeset import Block, Heading, Paragraph, Point, Points, Poster
-from mulin.portal.addresses import get_thread_link
-from mulin.portal.distance_words import (
+from mulin.portal.indicator_text import (
     IndicatorSection,
     IndicatorText,
     format_indicator_value,
@@ -41,13 +48,14 @@ from mulin.portal.distance_words import (
     list_indicator_sections,
 )
 from mulin.portal.page_cache import cache_public_page
+from mulin.portal.public_pages import get_thread_link
 
 PAGE_SIZE = 20
 WITHHELD_MARK = "-"
 TITLE = gettext_lazy("我们离得有多近")
 METHOD_NOTE = gettext_lazy("这些数是从记录里数出来、抽签问出来的。没有人能填一个数，也不排名次、不发奖。")
 BREAKDOWN_LABELS = {
-    measuring.VILLAGE: gettext_lazy("所有的村"),
+    compute.VILLAGE: gettext_lazy("所有的村"),
     **dict(Estate.choices),
     NEWCOMERS: gettext_lazy("住了不到五年的人"),
     LANDLESS: gettext_lazy("地被征用了的人"),
@@ -58,11 +66,13 @@ def _load_indicator_book(
     request: Request, key: str = "", *, series: bool = False
 ) -> tuple[IndicatorHistory, Place, list[IndicatorDefinition]]:
     """Load the latest stored month for the requested place, with all indicators or one; else raise 404."""
-    month = measuring.find_latest_stored_month(timezone.localdate())
-    wanted = [one for one in definitions.list_indicators_in_force(month) if key in {"", one.key}] if month else []
+    month = compute.find_latest_stored_month(timezone.localdate())
+    wanted = (
+        [one for one in indicator_definitions.list_indicators_in_force(month) if key in {"", one.key}] if month else []
+    )
     if month is None or not wanted:
         raise Http404
-    beside = definitions.list_caveat_indicators(wanted[0], month) if key else []
+    beside = indicator_definitions.list_caveat_indicators(wanted[0], month) if key else []
     book, path = IndicatorHistory(month, [*wanted, *beside], series=series), request.GET.get("place", "")
     place = next((one for one in (book.top, *book.communities) if path in {"", one.path}), None)
     if place is None:
@@ -274,7 +284,9 @@ def _build_yearly_indicator_story(span: news.NewsPeriod) -> Iterator[news.Story]
     """Yield the yearly indicators story for the first newspaper issue after December's count was stored."""
     kept = Measured.objects.filter(month__month=12, turn=0, counted_at__gt=span.since, counted_at__lte=span.until)
     if month := kept.order_by("-month").values_list("month", flat=True).first():
-        eight = list_indicator_sections(IndicatorHistory(month, definitions.list_indicators_in_force(month)), span.path)
+        eight = list_indicator_sections(
+            IndicatorHistory(month, indicator_definitions.list_indicators_in_force(month)), span.path
+        )
         if any(part.lead.cell for part in eight):
             once = {*DISTANCES, eight[-1].key}  # the four outcomes have their caveats in common
             said = (join_sentences([it.lead.sentence, it.lead.ground, it.caveats * (it.key in once)]) for it in eight)
@@ -294,17 +306,17 @@ def _build_yearly_indicator_story(span: news.NewsPeriod) -> Iterator[news.Story]
 
 def _get_stored_indicator_value(key: str, place: str, _since: date, until: date) -> int | None:
     """Return an indicator's stored value for the last month that had ended by a given day, or None."""
-    month = measuring.find_latest_stored_month(min(until + timedelta(days=1), timezone.localdate()))
-    wanted = [one for one in definitions.list_indicators_in_force(month) if one.key == key] if month else []
+    month = compute.find_latest_stored_month(min(until + timedelta(days=1), timezone.localdate()))
+    wanted = [one for one in indicator_definitions.list_indicators_in_force(month) if one.key == key] if month else []
     cell = IndicatorText(IndicatorHistory(month, wanted), wanted[0], place).cell if month and wanted else None
     return cell.figure if cell else None
 
 
 def register_indicators() -> None:
     """Offer the indicators to the newspaper and to quoting texts; the apps have defined them by now."""
-    measuring.register_indicator_job()
+    compute.register_indicator_job()
     news.register("distances", _build_yearly_indicator_story)
-    for one in definitions.list_indicators_in_force(date.max):
+    for one in indicator_definitions.list_indicators_in_force(date.max):
         unit = (
             gettext_lazy("（到上个月底）")
             if one.shape is Aggregation.MEDIAN

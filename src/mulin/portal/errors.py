@@ -18,11 +18,11 @@ from django.template.loader import render_to_string
 from django.utils.http import url_has_allowed_host_and_scheme
 from django.utils.translation import get_language, override
 
-from mulin.core.pages import SignedOut
 from mulin.core.places.queries import HOTLINE
 from mulin.core.records.locking import is_transient_error, iter_exception_chain
-from mulin.portal.filing import list_site_filing_numbers
-from mulin.portal.frame import get_last_known_site_contact
+from mulin.core.web.pages import SignedOut
+from mulin.portal.context_processors import get_last_known_site_contact
+from mulin.portal.icp_numbers import list_site_filing_numbers
 from mulin.portal.preferences import get_text_size, get_visitor_language
 from mulin.portal.unsent_files import RECORDING, is_carried_file_field, pack_uploads_for_resend, restore_carried_uploads
 

@@ -9,11 +9,11 @@ from django.http import Http404, HttpResponse
 from django.shortcuts import render
 
 from mulin.core import gate
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Place
 from mulin.core.places.queries import clean_public_place_path
 from mulin.core.records import figures
-from mulin.portal.addresses import get_thread_link
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.portal.public_pages import get_thread_link
 
 PAGE_SIZE, FIRST_YEAR, LAST_YEAR = 20, 2000, 2100
 

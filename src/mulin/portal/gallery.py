@@ -15,10 +15,10 @@ from django.templatetags.static import static
 from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.charts import render_sparkline
-from mulin.core.fields import DayField
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.submit import get_form_status_code
+from mulin.core.forms.fields import DayField
+from mulin.core.web.charts import render_sparkline
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code
 from mulin.core.workbench import Link, TimelineItem, build_due_cell
 from mulin.core.workbench.record_pages import ActionMenu
 from mulin.portal import charts

@@ -12,19 +12,19 @@ from django.utils import timezone
 from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 
-from mulin.core import group_posts
-from mulin.core.exports import NOBODY, mark_as_download
-from mulin.core.group_posts import GroupPost
-from mulin.core.language import format_short_date, to_local_time
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.pdf_response import build_pdf_unavailable_response, find_print_theme
+from mulin.core.exports.disclosure import NOBODY, mark_as_download
+from mulin.core.exports.pdf_response import build_pdf_unavailable_response, find_print_theme
+from mulin.core.i18n.language import format_short_date, to_local_time
+from mulin.core.i18n.stored_titles import translate_stored_text
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict
+from mulin.core.publications import group_posts
+from mulin.core.publications.group_posts import GroupPost
 from mulin.core.records.models import Thread
-from mulin.core.retelling import translate_stored_text
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import choose_base_template
 from mulin.engines import typeset
 from mulin.engines.typeset.phone_picture import PPI
-from mulin.portal import addresses
+from mulin.portal import public_pages
 
 
 @dataclass(frozen=True)
@@ -84,7 +84,7 @@ def _build_plain_post(thread: Thread, _now: datetime) -> list[GroupPost]:
     """Return the default post for a thread whose app has no builder: its public title and link."""
     return [
         GroupPost(
-            kind=addresses.describe_thread_kind(thread),
+            kind=public_pages.describe_thread_kind(thread),
             title=translate_stored_text(thread.title) or thread.number,
             call=_("看详情"),
         )
@@ -93,7 +93,7 @@ def _build_plain_post(thread: Thread, _now: datetime) -> list[GroupPost]:
 
 def _list_post_drafts(request: Request, number: str) -> list[GroupPostDraft]:
     thread, now = get_object_or_404(Thread, number=number), timezone.now()
-    path = addresses.find_public_page(thread)
+    path = public_pages.find_public_page(thread)
     posts = list((group_posts.find_post_builder(thread.kind) or _build_plain_post)(thread, now)) if path else []
     if not posts:
         raise Http404

@@ -19,24 +19,24 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, pgettext
 
 from mulin.apps.culture.models import Association
-from mulin.apps.voice.desk.exporting import export_matters_if_requested
+from mulin.apps.voice.desk.matter_export import export_matters_if_requested
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries.matters import MatterFilters, list_visible_matters
 from mulin.core import gate
 from mulin.core.access.models import Login
-from mulin.core.exports import NOBODY
-from mulin.core.fields import PhoneField
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.forms.fields import PhoneField
 from mulin.core.gate import Viewer
 from mulin.core.groups import actions, queries
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.table import build_group_export_rows
-from mulin.core.notifications.setback_desk import add_dependency_check
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.places.list_filters import build_compound_filters
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_permitted_places
 from mulin.core.records.days import to_local_date
 from mulin.core.records.search import build_column_search_filter
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
     ActionSubject,
@@ -54,7 +54,7 @@ from mulin.core.workbench import (
     serve_list,
     serve_record,
 )
-from mulin.engines.text.questions import broaden_search_question
+from mulin.engines.text.query_parsing import broaden_search_question
 
 PAGE_SIZE = 25
 MAX_ACCOUNTS_SHOWN = 20

@@ -7,8 +7,8 @@ from django.shortcuts import render
 
 from mulin.apps.mediation.queries import list_own_open_mediations
 from mulin.apps.voice.queries import voices
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.queries import list_cached_communities
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.portal.community import build_home_context
 from mulin.portal.page_cache import cache_public_page
 

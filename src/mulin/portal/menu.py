@@ -3,7 +3,7 @@
 from django.utils.translation import pgettext_lazy
 
 from mulin.core.gate import Viewer
-from mulin.core.menu import MenuEntry, MenuGroup, register
+from mulin.core.web.menu import MenuEntry, MenuGroup, register
 
 
 def is_staff_or_unit_member(viewer: Viewer) -> bool:

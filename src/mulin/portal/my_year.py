@@ -18,21 +18,21 @@ from django.utils.translation import gettext_noop, ngettext
 from django.views.decorators.cache import never_cache
 
 from mulin.apps.care.models import Helper, Pair, Visit
-from mulin.apps.culture.queries import rolls
+from mulin.apps.culture.queries import attendance
 from mulin.apps.sharing.models import Loan
 from mulin.apps.timebank.models import Help, Service
 from mulin.apps.timebank.paper import build_letterhead, format_local_date, format_print_date
 from mulin.apps.timebank.queries.helps import parse_year as read_year
-from mulin.apps.timebank.rules.sentences import format_minutes
+from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core import gate
-from mulin.core.exports import Disclosure
+from mulin.core.exports.disclosure import Disclosure
+from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.groups.models import Membership, Office
 from mulin.core.meetings.models import Attendance, Meeting
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.pdf_response import render_pdf_response
 from mulin.core.people.models import Person, Proof
 from mulin.core.people.queries import get_signed_in_resident
 from mulin.core.records.days import end_of_day, start_of_day, to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines import typeset
 
 
@@ -53,7 +53,7 @@ def build_yearly_summary(person: Person, today: date, year: int | None = None) -
     service = helps.order_by("service").values_list("service").annotate(times=Count("pk"), all=Sum("minutes"))
     came = Attendance.objects.filter(person=person, meeting__starts_at__gte=first, meeting__starts_at__lt=last)
     came = came.select_related("meeting__thread").order_by("-meeting__starts_at")
-    taken = rolls.list_attended_activities(person, first, last)
+    taken = attendance.list_attended_activities(person, first, last)
     return {
         "courses": [one for one in taken if one.activity.traits.learning],
         "activities": [one for one in taken if not one.activity.traits.learning],
@@ -75,7 +75,7 @@ def build_yearly_summary(person: Person, today: date, year: int | None = None) -
     }
 
 
-def _format_attended_activities(rows: list[rolls.AttendedActivity]) -> list[tuple[str, str]]:
+def _format_attended_activities(rows: list[attendance.AttendedActivity]) -> list[tuple[str, str]]:
     said = [ngettext("%(what)s %(times)s 次", "%(what)s %(times)s 次", one.times) for one in rows]
     return [
         (text % {"what": one.activity.title, "times": one.times}, format_minutes(one.minutes))

@@ -14,11 +14,11 @@ from django.urls import NoReverseMatch, resolve, reverse
 from django.utils import timezone
 from django.utils.translation import pgettext_lazy
 
-from mulin.core import menu
-from mulin.core.menu import MenuEntry, MenuGroup
-from mulin.core.pages import PageAccess, Request, declare_page_access
 from mulin.core.practices.state import get_feature_switches
-from mulin.core.records import owed
+from mulin.core.records import tasks as records_tasks
+from mulin.core.web import menu
+from mulin.core.web.menu import MenuEntry, MenuGroup
+from mulin.core.web.pages import PageAccess, Request, declare_page_access
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -166,7 +166,7 @@ def show_full_menu(request: Request) -> HttpResponse:
 @declare_page_access(signed_in=True)
 def serve_menu_task_counts(request: Request) -> HttpResponse:
     """Return the menu's task counts as JSON, which a script fetches after the page has loaded."""
-    tasks = owed.list_open_tasks(request.viewer, now=timezone.now())
+    tasks = records_tasks.list_open_tasks(request.viewer, now=timezone.now())
     return JsonResponse(
         count_tasks_by_menu_entry(build_staff_menu(request.viewer, "").sections, (task.kind.name for task in tasks))
     )

@@ -15,10 +15,10 @@ from django.core.cache import cache
 from django.http import HttpRequest, HttpResponse
 from django.utils.cache import get_conditional_response, set_response_etag
 
-from mulin.core.pages import View
 from mulin.core.practices.state import get_feature_switches
 from mulin.core.records import fragment_cache
 from mulin.core.records.queries import get_register_head, pin_register_head
+from mulin.core.web.pages import View
 from mulin.portal.preferences import LANGUAGE_COOKIE, SIZE_COOKIE, get_text_size, get_visitor_language
 
 Row = TypeVar("Row")

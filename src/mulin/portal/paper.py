@@ -9,9 +9,9 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice import paper
 from mulin.apps.voice.models import Sheet
-from mulin.core.exports import NOBODY, mark_as_download
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.pdf_response import build_pdf_unavailable_response
+from mulin.core.exports.disclosure import NOBODY, mark_as_download
+from mulin.core.exports.pdf_response import build_pdf_unavailable_response
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines import typeset
 
 FORMS = {"say": Sheet.Form.SAY, "judge": Sheet.Form.JUDGE, "own": Sheet.Form.OWN, "my-data": None}

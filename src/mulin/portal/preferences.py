@@ -15,7 +15,7 @@ from django.utils.cache import patch_cache_control, patch_vary_headers
 from django.utils.http import url_has_allowed_host_and_scheme
 from django.views.decorators.cache import never_cache
 
-from mulin.core.pages import declare_page_access
+from mulin.core.web.pages import declare_page_access
 
 SIZES = ("m", "l", "xl")
 LANGUAGES = tuple(code for code, _name in settings.LANGUAGES)

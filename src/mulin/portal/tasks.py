@@ -15,11 +15,11 @@ from django.utils.translation import ngettext
 
 from mulin.core.access.actions.tasks import claim_or_release_tasks
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.queries import get_community_path, list_cached_communities, list_path_prefixes
-from mulin.core.records import owed
-from mulin.core.submit import refusal_as_message
+from mulin.core.records import tasks
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import (
     Action,
     BulkAction,
@@ -104,7 +104,7 @@ def _build_filters(request: Request, items: list[TaskItem]) -> list[Filter]:
         ChoiceFilter(
             "kind",
             _("类别"),
-            [(kind.name, kind.title) for kind in owed.list_task_types() if kind.name in names],
+            [(kind.name, kind.title) for kind in tasks.list_task_types() if kind.name in names],
             "task__kind__name",
         ),
         ChoiceFilter(

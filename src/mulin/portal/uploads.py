@@ -9,8 +9,8 @@ from django.core.files.uploadhandler import FileUploadHandler
 from django.http import HttpRequest, HttpResponse
 from django.utils.deprecation import MiddlewareMixin
 
-from mulin.core.pages import Request, View
 from mulin.core.records import attachments
+from mulin.core.web.pages import Request, View
 from mulin.portal import errors
 
 FORM_BYTES = 4 * attachments.BYTES  # three of the largest photos, with room for the text

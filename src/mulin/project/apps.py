@@ -19,14 +19,14 @@ class ProjectConfig(AppConfig):
         from mulin.project import nightly  # noqa: PLC0415
         from mulin.project.backup import schedule  # noqa: PLC0415
         from mulin.project.moving import schemas  # noqa: PLC0415
-        from mulin.project.upkeep import owed  # noqa: PLC0415
+        from mulin.project.upkeep import tasks  # noqa: PLC0415
 
         nightly.register_nightly_jobs()
         schedule.register_backup_jobs()
-        owed.register_tasks()
+        tasks.register_tasks()
         pre_migrate.connect(schemas.on_pre_migrate)
         request_finished.connect(close_read_only_connections)
         if settings.MULIN_MODE == "demo":
-            from mulin.project.demo import papers  # noqa: PLC0415
+            from mulin.project.demo import newspaper_issues  # noqa: PLC0415
 
-            papers.register_newspaper_job()
+            newspaper_issues.register_newspaper_job()

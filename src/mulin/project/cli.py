@@ -15,17 +15,17 @@ from typing import NoReturn
 from django.db import Error as DatabaseError
 
 from mulin import __version__
-from mulin.project import faults, migrating, reindexing, sending, settings_file, steward
+from mulin.project import command_errors, create_admin, gateway_check, migrating, reindexing, settings_file
 from mulin.project.backup import command as backup
 from mulin.project.bench import command as bench
 from mulin.project.checking import command as checking
 from mulin.project.demo import command as demo
 from mulin.project.district import command as district
+from mulin.project.django_setup import NotReady, prepare
 from mulin.project.imports import command as lists
 from mulin.project.imports import holidays, sheet_options, streets
 from mulin.project.installing import command as installing
 from mulin.project.moving import command as moving
-from mulin.project.ready import NotReady, prepare
 from mulin.project.serving import command as serving
 
 COMMANDS_NEEDING_DATABASE = {
@@ -44,7 +44,7 @@ class RedactingParser(argparse.ArgumentParser):
 
     def error(self, message: str) -> NoReturn:
         """Print the usage and the redacted error message, and exit with status 2."""
-        super().error(f"{faults.redact_secrets(message)}\n命令写得不对，写法请看：{self.prog} --help")
+        super().error(f"{command_errors.redact_secrets(message)}\n命令写得不对，写法请看：{self.prog} --help")
 
 
 def _run_verify_command(args: argparse.Namespace) -> int:
@@ -60,7 +60,7 @@ def _run_import_messages_command(args: argparse.Namespace) -> int:
 
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
     from mulin.core.places.queries import find_subdistrict, list_communities  # noqa: PLC0415
-    from mulin.project import messages, spreadsheet  # noqa: PLC0415
+    from mulin.project import message_import, spreadsheet  # noqa: PLC0415
 
     place = list_communities().filter(code=args.community).first() if args.community else find_subdistrict()
     if place is None:
@@ -68,7 +68,7 @@ def _run_import_messages_command(args: argparse.Namespace) -> int:
         return 2
     try:
         chosen = {what: column for what, _equals, column in (part.partition("=") for part in args.map)}
-        outcome = messages.import_messages_file(
+        outcome = message_import.import_messages_file(
             args.file,
             place=place,
             by=SYSTEM,
@@ -93,7 +93,7 @@ def _run_import_messages_command(args: argparse.Namespace) -> int:
     for line, why, _cells in outcome.rejected[:20]:
         print(f"  第 {line} 行：{why}")
     if outcome.rejected and args.rejects:
-        messages.write_rejects_file(args.rejects, outcome)
+        message_import.write_rejects_file(args.rejects, outcome)
         print(f"退回的都在 {args.rejects}，改好以后可以再导入。")
     if outcome.source and outcome.new:
         print(f"选错了文件：mulin import undo {outcome.source.uuid}")
@@ -108,9 +108,9 @@ def parser() -> argparse.ArgumentParser:
     installing.add_init_parser(commands)
     bench.add_parser(commands)
     migrating.add_migrate_parser(commands)
-    steward.add_steward_parser(commands)
+    create_admin.add_steward_parser(commands)
     checking.add_check_parser(commands)
-    sending.add_send_test_parser(commands)
+    gateway_check.add_send_test_parser(commands)
     one = commands.add_parser("verify", help="compute the whole register again")
     one.add_argument("--head", default="", metavar="CODE", help="a day's code as printed on paper")
     one.set_defaults(run=_run_verify_command)
@@ -163,12 +163,14 @@ def main(argv: Sequence[str] | None = None) -> int:
     except Exception as fault:
         if os.environ.get("MULIN_TRACEBACK") == "1":
             raise
-        known = faults.explain_known_error(fault)
+        known = command_errors.explain_known_error(fault)
         if not known and isinstance(fault, DatabaseError):
-            from mulin.project.serving import obstacles  # noqa: PLC0415 - Django is set up by now
+            from mulin.project.serving import preflight  # noqa: PLC0415 - Django is set up by now
 
-            known = obstacles.diagnose_database_error(fault)
-        sys.stderr.write(f"{faults.redact_secrets(known or faults.describe_unexpected_error(fault), words)}\n")
+            known = preflight.diagnose_database_error(fault)
+        sys.stderr.write(
+            f"{command_errors.redact_secrets(known or command_errors.describe_unexpected_error(fault), words)}\n"
+        )
         return 2 if known else 1  # after 2 systemd does not try again
     return status
 
@@ -182,7 +184,7 @@ def _switch_ascii_output_to_utf8() -> None:
 
 def _require_compatible_database() -> None:
     prepare()
-    from mulin.project.serving.obstacles import check_unknown_migrations  # noqa: PLC0415
+    from mulin.project.serving.preflight import check_unknown_migrations  # noqa: PLC0415
 
     if why := check_unknown_migrations():
         raise NotReady(why)

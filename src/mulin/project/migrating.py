@@ -13,7 +13,7 @@ import sys
 from typing import Any
 from urllib.parse import unquote, urlsplit
 
-from mulin.project.ready import prepare
+from mulin.project.django_setup import prepare
 
 OWNER_URL = "MULIN_MIGRATE_URL"
 
@@ -35,10 +35,10 @@ def run_migrate_command(args: argparse.Namespace) -> int:  # noqa: ARG001
     from django.conf import settings  # noqa: PLC0415
     from django.core.management import call_command  # noqa: PLC0415
 
-    from mulin.project.backup import unfinished  # noqa: PLC0415
-    from mulin.project.serving.obstacles import RESTORING, check_unknown_migrations  # noqa: PLC0415
+    from mulin.project.backup import restore_marker  # noqa: PLC0415
+    from mulin.project.serving.preflight import RESTORING, check_unknown_migrations  # noqa: PLC0415
 
-    if why := RESTORING if unfinished.has_unfinished_restore(settings.HOME) else check_unknown_migrations():
+    if why := RESTORING if restore_marker.has_unfinished_restore(settings.HOME) else check_unknown_migrations():
         sys.stderr.write(f"{why}\n")
         return 2
     call_command("migrate", verbosity=1, interactive=False)

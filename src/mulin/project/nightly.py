@@ -9,11 +9,13 @@ from django.db import connection
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.reports.actions import topics
-from mulin.apps.voice.actions import learning
-from mulin.core import jobs, measuring, servers
+from mulin.apps.voice.actions import classifier_training
+from mulin.core import jobs
+from mulin.core.db import servers
 from mulin.core.gate import SYSTEM
-from mulin.core.jobs.asking import MAX_LEAD_TIME
+from mulin.core.indicators import compute
 from mulin.core.jobs.models import Job
+from mulin.core.jobs.queueing import MAX_LEAD_TIME
 from mulin.core.jobs.work import JobRun
 from mulin.core.records import checks, retention_job
 from mulin.core.records.days import ZONE, to_local_date
@@ -23,9 +25,9 @@ VERIFY = "verify"
 STAGGER_MINUTES = 7  # minutes between one street and the next; it shares no factor with 60
 SCHEDULE = (
     (time(1, 0), retention_job.NAME),
-    (time(1, 30), learning.NAME),
+    (time(1, 30), classifier_training.NAME),
     (time(2, 0), topics.NAME),
-    (time(2, 30), measuring.JOB),
+    (time(2, 30), compute.JOB),
     (time(3, 0), VERIFY),
 )
 _added_hours: Registry[str, time] = Registry()

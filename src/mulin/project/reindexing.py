@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 from typing import Any
 
-from mulin.project.ready import prepare
+from mulin.project.django_setup import prepare
 
 
 def add_reindex_parser(commands: Any) -> None:

@@ -7,7 +7,8 @@ from contextlib import suppress
 from datetime import datetime, timedelta
 from typing import Any
 
-from mulin.core import servers, storage
+from mulin.core import storage
+from mulin.core.db import servers
 
 FOLDER = "servers/"  # belongs to the running servers, so it is neither backed up nor moved
 STALE_AFTER = timedelta(minutes=10)

@@ -26,7 +26,7 @@ from typing import Any
 from csp.constants import NONE, SELF
 from django.core.exceptions import ImproperlyConfigured
 
-from mulin.project import addresses, storage_settings
+from mulin.project import address_parsing, storage_settings
 from mulin.project.moving import schemas
 
 MULIN_MODE = os.environ.get("MULIN_MODE", "demo")
@@ -63,11 +63,13 @@ EMAIL_PORT = int(_port) if _port.isdecimal() else 465 if EMAIL_USE_SSL else 587 
 EMAIL_TIMEOUT = 10
 MULIN_ICP, MULIN_POLICE = (os.environ.get(name, "").strip() for name in ("MULIN_ICP", "MULIN_POLICE"))
 MULIN_DISTRICT = os.environ.get("MULIN_DISTRICT", "").strip() == "1"
-ALLOWED_HOSTS = addresses.parse_allowed_hosts(os.environ.get("MULIN_HOSTS", "")) or (
+ALLOWED_HOSTS = address_parsing.parse_allowed_hosts(os.environ.get("MULIN_HOSTS", "")) or (
     [] if PRODUCTION else ["127.0.0.1", "localhost", "[::1]", "testserver"]
 )
 HTTPS = os.environ.get("MULIN_HTTPS", "1" if PRODUCTION else "0") == "1"
-MULIN_ORIGIN = addresses.build_site_origin(os.environ.get("MULIN_HOSTS", ""), https=HTTPS)  # for links in messages
+MULIN_ORIGIN = address_parsing.build_site_origin(
+    os.environ.get("MULIN_HOSTS", ""), https=HTTPS
+)  # for links in messages
 
 
 FAILOVER = {  # libpq's options for a list of hosts
@@ -99,7 +101,7 @@ def build_database_settings(url: str) -> dict[str, Any]:
             # a file, not memory: live servers and threads of the tests share it
             "TEST": {"NAME": str(HOME / "test.sqlite3")},
         }
-    address = addresses.parse_database_url(url)
+    address = address_parsing.parse_database_url(url)
     try:
         schema = schemas.validate_schema_name(address.schema) if address.schema else ""
     except schemas.BadSchema as error:
@@ -189,7 +191,7 @@ MIDDLEWARE = [
     "mulin.portal.preferences.PreferencesMiddleware",
     "django.middleware.common.CommonMiddleware",
     "mulin.project.demo.english.SubtitleMiddleware",
-    "mulin.portal.crawling.NoIndexMiddleware",
+    "mulin.portal.sitemaps.NoIndexMiddleware",
     "mulin.portal.microphone.MicrophonePolicyMiddleware",
     "mulin.portal.uploads.UploadLimitMiddleware",
     "django.middleware.csrf.CsrfViewMiddleware",
@@ -210,7 +212,7 @@ TEMPLATES = [
                 "django.template.context_processors.request",
                 "django.template.context_processors.i18n",
                 "django.contrib.messages.context_processors.messages",
-                "mulin.portal.frame.build_layout_context",
+                "mulin.portal.context_processors.build_layout_context",
             ],
             # cotton and partials each insert loaders of their own, and the last one wins: so both are named by hand
             "builtins": [
@@ -250,7 +252,7 @@ AUTH_PASSWORD_VALIDATORS = [
     {"NAME": "django.contrib.auth.password_validation.UserAttributeSimilarityValidator"},
     {"NAME": "django.contrib.auth.password_validation.MinimumLengthValidator", "OPTIONS": {"min_length": 10}},
     {"NAME": "django.contrib.auth.password_validation.CommonPasswordValidator"},
-    {"NAME": "mulin.core.access.habits.PredictablePasswordValidator"},
+    {"NAME": "mulin.core.access.password_validation.PredictablePasswordValidator"},
 ]
 LOGIN_URL = "/in/"
 OTP_TOTP_ISSUER = "Mulin"

@@ -7,7 +7,7 @@ import re
 from collections.abc import Mapping
 from pathlib import Path
 
-from mulin.project.ready import NotReady
+from mulin.project.django_setup import NotReady
 
 NAME = "mulin.env"
 LINE = re.compile(r"\s*([A-Za-z_]\w*)\s*=\s*(.*?)\s*")

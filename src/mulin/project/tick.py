@@ -5,28 +5,28 @@ from __future__ import annotations
 import logging
 from datetime import datetime
 
-from mulin.apps.care.actions import absence, leaving, pairing, visits
-from mulin.apps.collective.actions import deciding
-from mulin.apps.culture.actions import enrolling, places, uploading
-from mulin.apps.deliberation.actions import informing
-from mulin.apps.press.actions import reviewing
-from mulin.apps.sharing.actions import lapsing
-from mulin.apps.surveys.actions import running as surveys
+from mulin.apps.care.actions import absence, pair_ending, pairing, visits
+from mulin.apps.collective.actions import resolutions
+from mulin.apps.culture.actions import lottery, participants, recording_uploads
+from mulin.apps.deliberation.actions import notifying
+from mulin.apps.press.actions import article_review
+from mulin.apps.sharing.actions import request_expiry
+from mulin.apps.surveys.actions import lifecycle as surveys
 from mulin.apps.timebank.actions import anchoring, claims
-from mulin.apps.timebank.actions import leaving as help_leaving
-from mulin.apps.voice.actions import clocks, judging
-from mulin.core import servers
-from mulin.core.access import limits
+from mulin.apps.timebank.actions import departures as help_departures
+from mulin.apps.voice.actions import deadlines, evaluations
+from mulin.core.access import rate_limits
 from mulin.core.access.actions import seal_pending_access_log
-from mulin.core.jobs import asking
+from mulin.core.db import servers
+from mulin.core.jobs import queueing
 from mulin.core.notifications import actions as notifications
-from mulin.core.notifications import delivery, watching
+from mulin.core.notifications import arrangement_checks, delivery
 from mulin.core.people import departures
 from mulin.core.people.identity_numbers import reencrypt_identity_numbers
 from mulin.core.records.days import record_missing_daily_checksums, to_local_date
 from mulin.core.storage import StorageUnavailable
 from mulin.project import nightly
-from mulin.project.district import reading
+from mulin.project.district import polling
 from mulin.project.imports import staging
 
 log = logging.getLogger(__name__)
@@ -41,7 +41,7 @@ def run_minute_tick(now: datetime) -> None:
 def _delete_expired_files(now: datetime) -> None:
     """Delete expired uploads, ignoring a store outage so that deadlines and seals are not held up."""
     try:
-        uploading.sweep_recordings(now=now)
+        recording_uploads.sweep_recordings(now=now)
         staging.delete_expired_uploads(now=now)
     except StorageUnavailable as error:
         log.warning("files were not swept: %s", error)
@@ -49,32 +49,32 @@ def _delete_expired_files(now: datetime) -> None:
 
 def _apply_due_changes(now: datetime) -> None:
     departures.end_rows_of_departed_people(now=now)
-    enrolling.create_guests_for_bare_names(now=now)
-    judging.close_evaluation_windows(now=now)
-    clocks.resume_expired_pauses(now=now)
-    clocks.escalate_overdue_matters(now=now)
-    leaving.end_pairs_of_departed(now=now)
+    participants.create_guests_for_bare_names(now=now)
+    evaluations.close_evaluation_windows(now=now)
+    deadlines.resume_expired_pauses(now=now)
+    deadlines.escalate_overdue_matters(now=now)
+    pair_ending.end_pairs_of_departed(now=now)
     absence.end_expired_absences(now=now)
     pairing.begin_agreed_pairs(now=now)
     visits.cancel_lapsed_visits(now=now)
-    informing.send_due_duty_reminders(now=now)
-    deciding.propose_expiring_contracts(now=now)
+    notifying.send_due_duty_reminders(now=now)
+    resolutions.propose_expiring_contracts(now=now)
     surveys.finalize_closed_surveys(now=now)
     notifications.expire_stale_notifications(now=now)
     delivery.schedule_delivery_if_due(now)
     seal_pending_access_log(now=now)
-    limits.delete_expired_rate_limits(now=now)
+    rate_limits.delete_expired_rate_limits(now=now)
     reencrypt_identity_numbers()
     _delete_expired_files(now)
-    asking.reset_far_future_jobs(now=now)
-    asking.delete_old_jobs(now=now)
-    reviewing.publish_scheduled_articles(now=now)
-    help_leaving.cancel_help_of_departed(now=now)
+    queueing.reset_far_future_jobs(now=now)
+    queueing.delete_old_jobs(now=now)
+    article_review.publish_scheduled_articles(now=now)
+    help_departures.cancel_help_of_departed(now=now)
     claims.expire_held_help(now=now)
-    lapsing.expire_loan_requests(now=now)
+    request_expiry.expire_loan_requests(now=now)
     anchoring.anchor_ledger_head()
     record_missing_daily_checksums(to_local_date(now), now=now)
-    places.advance_due_lotteries(now=now)  # after the seal: a draw needs the code of the day before
-    watching.check_arrangements(now=now)
+    lottery.advance_due_lotteries(now=now)  # after the seal: a draw needs the code of the day before
+    arrangement_checks.check_arrangements(now=now)
     nightly.queue_due_nightly_jobs(now)
-    reading.queue_hourly_poll(now)
+    polling.queue_hourly_poll(now)

@@ -20,14 +20,14 @@ from mulin.apps.deliberation.rules.state import Vote
 from mulin.apps.voice.models import Evaluation, Matter, Voice
 from mulin.core.access.qr import render_qr_svg as qr
 from mulin.core.meetings.rules import describe_missing_quorum
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Entry
 from mulin.core.records.queries import find_latest_sealed_day
 from mulin.core.records.writing import EntryData, load_thread_entries, parse_entry_rows
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.project.demo.parking import MOTION
 from mulin.project.demo.stories import Story, StoryStep, get_tour_story
-from mulin.project.start import get_built_demo_or_404, get_story_receipt, require_demo_mode
+from mulin.project.demo_start import get_built_demo_or_404, get_story_receipt, require_demo_mode
 from mulin.project.tamper import TamperingResult
 from mulin.project.tamper import simulate_tampering as try_it
 from mulin.project.tour_form import build_form_scene

@@ -11,18 +11,18 @@ from django.utils import timezone
 from mulin.apps.sheets.actions.fills import Upload, start_form_fill
 from mulin.apps.sheets.desk.preview import SHOWN_ROWS, format_cell_value
 from mulin.apps.sheets.models import Fill, RememberedForm
-from mulin.apps.sheets.queries.opening import OpenForm, parse_form_file
-from mulin.apps.sheets.queries.planning import build_fill_plan
-from mulin.apps.sheets.queries.proposing import list_completed_fills, propose_date_after_fill
+from mulin.apps.sheets.queries.form_loading import OpenForm, parse_form_file
+from mulin.apps.sheets.queries.initial_setup import list_completed_fills, propose_date_after_fill
+from mulin.apps.sheets.queries.plan_builders import build_fill_plan
 from mulin.apps.sheets.rules.setup import SERIAL, FormSetup, SlotAssignment
 from mulin.core.access.actions import sign_in_as_demo_user
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import build_login_viewer
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Place
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.project.demo.sheets import ALLOWANCE
-from mulin.project.start import get_built_demo_or_404, require_demo_mode
+from mulin.project.demo_start import get_built_demo_or_404, require_demo_mode
 
 PUBLIC_FACTS = frozenset(
     {"name", "sex", "birth_date", "age"}

@@ -5,7 +5,7 @@ from __future__ import annotations
 from django.urls import URLPattern, URLResolver, include, path, re_path
 
 from mulin.apps.privacy import views as privacy
-from mulin.portal import figures, home, paper, register, search, tasks
+from mulin.portal import figures, home, paper, public_register, search, tasks
 from mulin.portal.todo.page import show_todo_page
 from mulin.project.installing.views import create_first_admin
 
@@ -18,10 +18,10 @@ urlpatterns: list[URLPattern | URLResolver] = [
     path("search/", search.show_search_results, name="search"),
     path("paper/", paper.list_paper_forms, name="paper"),
     path("paper/<slug:name>.pdf", paper.download_paper_form, name="paper-form"),
-    path("register/", register.show_public_register, name="register"),
-    path("register/check/", register.check_printed_code, name="register-check"),
-    path("register/days/", register.list_daily_codes, name="register-days"),
-    re_path(r"^photo/(?P<uuid>[0-9a-f-]{36})/$", register.serve_thread_attachment, name="photo"),
+    path("register/", public_register.show_public_register, name="register"),
+    path("register/check/", public_register.check_printed_code, name="register-check"),
+    path("register/days/", public_register.list_daily_codes, name="register-days"),
+    re_path(r"^photo/(?P<uuid>[0-9a-f-]{36})/$", public_register.serve_thread_attachment, name="photo"),
     path("figures/<slug:key>/", figures.show_quoted_figure, name="figure"),
     path("", include("mulin.portal.urls")),
     path("api/", include("mulin.portal.api.urls")),

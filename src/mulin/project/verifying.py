@@ -6,7 +6,7 @@ import sys
 
 from django.utils import timezone
 
-from mulin.core import measuring
+from mulin.core.indicators import compute
 from mulin.core.records import checks, days, file_checks
 from mulin.core.records.queries import compare_day_with_register
 
@@ -33,7 +33,7 @@ def run_register_verification(code: str = "") -> int:
     for check in checks.list_integrity_checks():
         print(f"  {check.name}:{check.size()}")  # noqa: T201
     for change in (
-        *measuring.list_recount_differences(timezone.now()),
+        *compute.list_recount_differences(timezone.now()),
         *checks.list_check_notes(),
         *file_checks.verify_attachment_files(),
     ):

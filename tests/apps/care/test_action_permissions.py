@@ -7,26 +7,26 @@ from functools import partial
 
 from mulin.apps.care.actions import (
     absence,
+    assessments,
+    contacts,
     emergency,
-    faces,
+    follow_up_outcomes,
     follow_ups,
-    leaving,
-    mistaken,
-    near,
-    needing,
+    import_undo,
     notices,
-    outcomes,
+    pair_ending,
+    pair_resuming,
     pairing,
-    resuming,
+    pairing_job,
+    portraits,
     rounds,
     visits,
-    weekly,
-    whole_street,
+    weekly_visits,
     wrong_person,
 )
-from mulin.apps.care.actions.needing import AssessmentInput, HelperOffer
+from mulin.apps.care.actions.assessments import AssessmentInput, HelperOffer
 from mulin.apps.care.models import Contact, Emergency, FollowUp, Pair, Run, Visit
-from mulin.apps.care.views import doing
+from mulin.apps.care.views import pair_buttons
 from mulin.core.access.actions import grant_role
 from mulin.core.access.models import Login
 from mulin.core.jobs.running import run_next_job
@@ -39,9 +39,9 @@ WORKER = "care.work"
 HELPERS_SIDE = "care.work or helper"
 OUTSIDER = "care.work but not helper or household"
 UNCHECKED = {
-    faces.set_portrait: Step(near.appoint_contact),
-    faces.delete_portrait: Step(near.delete_contact_photo),
-    doing.dispatch_pair_button: Open("it only picks the action of the pressed button, which checks"),
+    portraits.set_portrait: Step(contacts.appoint_contact),
+    portraits.delete_portrait: Step(contacts.delete_contact_photo),
+    pair_buttons.dispatch_pair_button: Open("it only picks the action of the pressed button, which checks"),
     pairing.store_pairing_run: Step(pairing.create_pairing_run),
     notices.record_told_in_person: Step(follow_ups.record_follow_up_result),
     notices.notify_visits_planned: Step(visits.plan_visit),
@@ -71,17 +71,17 @@ def arrange(s: Scene, pair: Pair) -> Visit:
 
 @who_may(
     {
-        needing.record_assessment: "care.work and people.edit but not household",
-        needing.record_assessments: "care.work but not household",
-        needing.lock_people_for_care: WORKER,
-        needing.enlist_helper: WORKER,
-        needing.enlist_helpers: WORKER,
-        mistaken.restore_imported_row: WORKER,
-        mistaken.delete_imported_rows: WORKER,
-        leaving.ban_pairing: WORKER,
-        leaving.ban_pairing_between_people: WORKER,
-        leaving.record_help_not_needed: WORKER,
-        leaving.retire_helper: WORKER,
+        assessments.record_assessment: "care.work and people.edit but not household",
+        assessments.record_assessments: "care.work but not household",
+        assessments.lock_people_for_care: WORKER,
+        assessments.enlist_helper: WORKER,
+        assessments.enlist_helpers: WORKER,
+        import_undo.restore_imported_row: WORKER,
+        import_undo.delete_imported_rows: WORKER,
+        pair_ending.ban_pairing: WORKER,
+        pair_ending.ban_pairing_between_people: WORKER,
+        pair_ending.record_help_not_needed: WORKER,
+        pair_ending.retire_helper: WORKER,
     }
 )
 def test_listing_households_and_helpers(s: Scene) -> None:
@@ -92,52 +92,52 @@ def test_listing_households_and_helpers(s: Scene) -> None:
         AssessmentInput(["company"], 2, 7, s.today + timedelta(days=90)),
         HelperOffer("party", date(2099, 1, 1)),
     )
-    do(needing.record_assessment, person=wang, said=needed, wording=YES)
-    do(needing.record_assessments, listed=[(wang, needed)])
-    do(needing.lock_people_for_care, [wang])
-    helper = do(needing.enlist_helper, person=li, said=offer)
-    (spare,) = do(needing.enlist_helpers, listed=[(s.person("赵义工"), offer)])
-    do(mistaken.restore_imported_row, row=spare, values={"capacity": 2})
-    do(mistaken.delete_imported_rows, rows=[spare])
-    do(leaving.ban_pairing, helper=helper, person=wang, side="home", reason="吵过架")
-    do(leaving.ban_pairing_between_people, one=li, other=s.person("钱阿婆"), side="home", reason="吵过架")
-    do(leaving.record_help_not_needed, person=wang)
-    do(leaving.retire_helper, helper=helper)
+    do(assessments.record_assessment, person=wang, said=needed, wording=YES)
+    do(assessments.record_assessments, listed=[(wang, needed)])
+    do(assessments.lock_people_for_care, [wang])
+    helper = do(assessments.enlist_helper, person=li, said=offer)
+    (spare,) = do(assessments.enlist_helpers, listed=[(s.person("赵义工"), offer)])
+    do(import_undo.restore_imported_row, row=spare, values={"capacity": 2})
+    do(import_undo.delete_imported_rows, rows=[spare])
+    do(pair_ending.ban_pairing, helper=helper, person=wang, side="home", reason="吵过架")
+    do(pair_ending.ban_pairing_between_people, one=li, other=s.person("钱阿婆"), side="home", reason="吵过架")
+    do(pair_ending.record_help_not_needed, person=wang)
+    do(pair_ending.retire_helper, helper=helper)
 
 
 @who_may(
     {
-        whole_street.enqueue_pairing_job: "care.work at street",
+        pairing_job.enqueue_pairing_job: "care.work at street",
         pairing.create_pairing_run: WORKER,
         pairing.discard_pairing_run: WORKER,
         pairing.adopt_pairing_run: WORKER,
-        leaving.withdraw_proposed_pair: WORKER,
+        pair_ending.withdraw_proposed_pair: WORKER,
         pairing.answer_proposed_pair: "care.work or helper but not household",
         pairing.record_pair_agreements: "care.work but not helper",
-        leaving.end_pair: "care.work or household",
-        resuming.undo_pair_end: "care.work or household but not helper",
-        leaving.allow_pairing_again: OUTSIDER,
+        pair_ending.end_pair: "care.work or household",
+        pair_resuming.undo_pair_end: "care.work or household but not helper",
+        pair_ending.allow_pairing_again: OUTSIDER,
     }
 )
 def test_pairing_and_parting(s: Scene) -> None:
     list_both(s)
     do, path = partial(s.do, by=s.worker), s.world.gh.path
-    do(whole_street.enqueue_pairing_job, path=s.world.street.path, by=s.clerk)
+    do(pairing_job.enqueue_pairing_job, path=s.world.street.path, by=s.clerk)
     do(pairing.discard_pairing_run, run=do(pairing.create_pairing_run, path=path))
     do(
-        leaving.withdraw_proposed_pair,
+        pair_ending.withdraw_proposed_pair,
         pair=do(pairing.adopt_pairing_run, run=pairing.create_pairing_run(path=path, **s.system))[0],
     )
 
     (pair,) = pairing.adopt_pairing_run(run=pairing.create_pairing_run(path=path, **s.system), by=s.worker, now=s.now)
     do(pairing.answer_proposed_pair, pair=pair, side="helper", yes=True)
     do(pairing.answer_proposed_pair, pair=pair, side="home", yes=True, allowed="care.work or household but not helper")
-    do(leaving.end_pair, pair=pair, side="home")
-    do(resuming.undo_pair_end, pair=pair)
-    do(leaving.end_pair, pair=pair, side="helper", allowed=HELPERS_SIDE)
-    do(resuming.undo_pair_end, pair=pair, allowed="care.work or helper but not household")
-    leaving.end_pair(pair=pair, side="home", **s.system)
-    do(leaving.allow_pairing_again, pair=pair)
+    do(pair_ending.end_pair, pair=pair, side="home")
+    do(pair_resuming.undo_pair_end, pair=pair)
+    do(pair_ending.end_pair, pair=pair, side="helper", allowed=HELPERS_SIDE)
+    do(pair_resuming.undo_pair_end, pair=pair, allowed="care.work or helper but not household")
+    pair_ending.end_pair(pair=pair, side="home", **s.system)
+    do(pair_ending.allow_pairing_again, pair=pair)
 
     (pair,) = pairing.adopt_pairing_run(run=pairing.create_pairing_run(path=path, **s.system), by=s.worker, now=s.now)
     do(pairing.record_pair_agreements, willing={str(pair.uuid): ["home"]})
@@ -148,7 +148,7 @@ def test_the_job_of_pairing_checks_its_asker_again(s: Scene) -> None:
     list_both(s)
     login = Login.objects.get(username=s.worker.name)
     for place, proposals in ((s.world.yx, 0), (s.world.gh, 1)):  # where she works by the time the job runs
-        whole_street.enqueue_pairing_job(path=s.world.gh.path, by=s.worker, now=s.now)
+        pairing_job.enqueue_pairing_job(path=s.world.gh.path, by=s.worker, now=s.now)
         grant_role(login, role="worker", place=place, **s.system)
         while run_next_job(lambda: s.now):
             pass
@@ -191,8 +191,8 @@ def test_visits(s: Scene) -> None:
 
 @who_may(
     {
-        weekly.plan_weekly_visits: WORKER,
-        weekly.record_visit_slips: "care.work but not helper",
+        weekly_visits.plan_weekly_visits: WORKER,
+        weekly_visits.record_visit_slips: "care.work but not helper",
         follow_ups.take_over_follow_up: OUTSIDER,
         follow_ups.record_follow_up_result: OUTSIDER,
         wrong_person.reassign_visit: OUTSIDER,
@@ -203,10 +203,12 @@ def test_visits(s: Scene) -> None:
 )
 def test_the_week_on_paper_and_absences(s: Scene) -> None:
     do, pair = partial(s.do, by=s.worker), pair_both(s)
-    (visit,) = do(weekly.plan_weekly_visits, agreed=[weekly.AgreedVisit(pair, s.now + timedelta(days=1), "company")])
+    (visit,) = do(
+        weekly_visits.plan_weekly_visits, agreed=[weekly_visits.AgreedVisit(pair, s.now + timedelta(days=1), "company")]
+    )
     do(
-        weekly.record_visit_slips,
-        slips=[weekly.VisitSlip(visit, visit.starts_at, s.wait(days=1, hours=1), "nobody", signed=False)],
+        weekly_visits.record_visit_slips,
+        slips=[weekly_visits.VisitSlip(visit, visit.starts_at, s.wait(days=1, hours=1), "nobody", signed=False)],
     )
     do(follow_ups.take_over_follow_up, row=FollowUp.objects.get())
     do(follow_ups.record_follow_up_result, row=FollowUp.objects.get(), result="spoke")
@@ -224,11 +226,11 @@ def test_the_week_on_paper_and_absences(s: Scene) -> None:
 
 @who_may(
     {
-        near.appoint_contact: WORKER,
-        near.create_contact_request: "care.work or household",
-        near.mark_contact_request_answered: WORKER,
-        near.delete_contact_photo: WORKER,
-        near.end_contact_appointment: WORKER,
+        contacts.appoint_contact: WORKER,
+        contacts.create_contact_request: "care.work or household",
+        contacts.mark_contact_request_answered: WORKER,
+        contacts.delete_contact_photo: WORKER,
+        contacts.end_contact_appointment: WORKER,
         emergency.open_emergency_access: "care.confirm anywhere",
         emergency.review_emergency_access: "care.trust but not opener",
     }
@@ -237,10 +239,10 @@ def test_contacts_and_emergencies(s: Scene) -> None:
     do, wang = partial(s.do, by=s.worker), s.world.wang
     s.party("household", wang)
     who = {"role": Contact.Role.values[0], "name": "小周", "phone": "000-1234", "photo": photo(), "agreed": True}
-    contact = do(near.appoint_contact, place=s.world.gh, **who)
-    do(near.mark_contact_request_answered, asked=do(near.create_contact_request, contact=contact, person=wang))
-    do(near.delete_contact_photo, contact=contact)
-    do(near.end_contact_appointment, contact=contact)
+    contact = do(contacts.appoint_contact, place=s.world.gh, **who)
+    do(contacts.mark_contact_request_answered, asked=do(contacts.create_contact_request, contact=contact, person=wang))
+    do(contacts.delete_contact_photo, contact=contact)
+    do(contacts.end_contact_appointment, contact=contact)
     opened = do(emergency.open_emergency_access, person=wang, reason=Emergency.Reason.values[0])
     s.party("opener", s.worker)
     do(emergency.review_emergency_access, emergency=opened, by=s.secretary)
@@ -248,20 +250,24 @@ def test_contacts_and_emergencies(s: Scene) -> None:
 
 @who_may(
     {
-        outcomes.report_resident_missing: OUTSIDER,
-        outcomes.report_resident_in_hospital: OUTSIDER,
-        outcomes.report_resident_death: "care.work and people.edit but not helper or household",
-        outcomes.pause_visits: WORKER,
-        outcomes.resume_visits: WORKER,
+        follow_up_outcomes.report_resident_missing: OUTSIDER,
+        follow_up_outcomes.report_resident_in_hospital: OUTSIDER,
+        follow_up_outcomes.report_resident_death: "care.work and people.edit but not helper or household",
+        follow_up_outcomes.pause_visits: WORKER,
+        follow_up_outcomes.resume_visits: WORKER,
     }
 )
 def test_outcomes_of_an_urgent_follow_up(s: Scene) -> None:
     do, pair = partial(s.do, by=s.worker), pair_both(s)
-    again = do(outcomes.report_resident_missing, row=follow_ups.create_follow_up("nobody", pair, s.now), escalate=False)
-    do(outcomes.report_resident_in_hospital, row=again, until=s.today + timedelta(days=7))
-    do(outcomes.pause_visits, person=pair.person, until=s.today + timedelta(days=14))
-    do(outcomes.resume_visits, person=pair.person)
-    do(outcomes.report_resident_death, row=follow_ups.create_follow_up("nobody", pair, s.now), on=s.today)
+    again = do(
+        follow_up_outcomes.report_resident_missing,
+        row=follow_ups.create_follow_up("nobody", pair, s.now),
+        escalate=False,
+    )
+    do(follow_up_outcomes.report_resident_in_hospital, row=again, until=s.today + timedelta(days=7))
+    do(follow_up_outcomes.pause_visits, person=pair.person, until=s.today + timedelta(days=14))
+    do(follow_up_outcomes.resume_visits, person=pair.person)
+    do(follow_up_outcomes.report_resident_death, row=follow_ups.create_follow_up("nobody", pair, s.now), on=s.today)
 
 
 @who_may(

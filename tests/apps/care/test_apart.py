@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 from django.urls import reverse
 
-from mulin.apps.care.actions import leaving, pairing, visits
+from mulin.apps.care.actions import pair_ending, pairing, visits
 from mulin.apps.care.models import Ban, Visit
-from mulin.apps.care.queries import mine
+from mulin.apps.care.queries import my_care
 from mulin.core import gate
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import helps, needs, paired, person, seen_by
@@ -49,7 +49,7 @@ def test_two_who_were_never_proposed_are_kept_apart_from_either_side(world: Worl
 
 def test_who_helps_nobody_cannot_be_kept_from_anybody(world: World) -> None:
     with pytest.raises(Refusal, match="都不是帮扶人"):
-        leaving.ban_pairing_between_people(
+        pair_ending.ban_pairing_between_people(
             one=world.wang, other=person(world, "周阿婆"), side="home", reason="x", by=world.worker, now=NOON
         )
 
@@ -61,9 +61,11 @@ def test_a_helper_kept_away_in_mid_visit_earns_nothing_and_sees_nothing(world: W
     li, start = seen_by(world.li), later(hours=1)
     visit = visits.plan_visit(pair=pair, starts_at=start, minutes=60, service="company", by=li, now=NOON)
     visits.begin_visit(visit=visit, how="code", by=li, now=start)
-    leaving.ban_pairing(helper=helper, person=world.wang, side="home", reason="喝了酒来", by=world.worker, now=start)
-    assert mine.list_own_helping_pairs(li) == []
-    assert mine.find_pair_by_door_code(li, mine.derive_door_code(world.wang)) is None
+    pair_ending.ban_pairing(
+        helper=helper, person=world.wang, side="home", reason="喝了酒来", by=world.worker, now=start
+    )
+    assert my_care.list_own_helping_pairs(li) == []
+    assert my_care.find_pair_by_door_code(li, my_care.derive_door_code(world.wang)) is None
     with pytest.raises(Refusal, match="已经取消了"):
         visits.end_visit(visit=visit, outcome="well", by=li, now=later(hours=2))
     visit.refresh_from_db()

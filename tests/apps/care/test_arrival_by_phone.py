@@ -6,7 +6,7 @@ import pytest
 from django.http import Http404, QueryDict
 
 from mulin.apps.care.models import Visit
-from mulin.apps.care.views.doing import dispatch_pair_button
+from mulin.apps.care.views.pair_buttons import dispatch_pair_button
 from tests.access.town import HOUR, NOW, Town
 
 

@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 from django.http import Http404
 
-from mulin.apps.care.actions import absence, leaving, outcomes, pairing
+from mulin.apps.care.actions import absence, follow_up_outcomes, pair_ending, pairing
 from mulin.apps.care.models import Assessment, Pair, Visit
 from mulin.apps.care.queries.due import filter_overdue_pairs
 from mulin.core.records import checks
@@ -50,10 +50,10 @@ def test_a_helper_changes_households_only_when_the_old_one_is_taken_over(world: 
 
 @pytest.mark.parametrize("side", ["home", "helper"])
 def test_two_who_parted_are_not_proposed_again(world: World, pair: Pair, side: str) -> None:
-    leaving.end_pair(pair=pair, side=side, by=world.worker, now=NOON)
+    pair_ending.end_pair(pair=pair, side=side, by=world.worker, now=NOON)
     assert tasks(world.worker, "care.alone")
     assert not proposed(world)
-    leaving.allow_pairing_again(pair=pair, by=world.worker, now=NOON)
+    pair_ending.allow_pairing_again(pair=pair, by=world.worker, now=NOON)
     (again,) = proposed(world)
     pairing.answer_proposed_pair(pair=again, side=side, yes=False, by=world.worker, now=NOON)
     assert not proposed(world)
@@ -132,8 +132,8 @@ def test_she_hears_only_the_days_of_an_absence_that_hold(world: World, pair: Pai
     assert text.startswith("请假的日子改了：")
     assert "3月20日" in text
     assert waiting_for(world.wang, later(days=33)) == []
-    outcomes.pause_visits(person=world.wang, until=FIRST, **how)
-    outcomes.resume_visits(person=world.wang, **how)
+    follow_up_outcomes.pause_visits(person=world.wang, until=FIRST, **how)
+    follow_up_outcomes.resume_visits(person=world.wang, **how)
     assert "3月20日" in waiting_for(world.wang, NOON)[-1]
     absence.cancel_helper_absence(helper=pair.helper, **how)
     assert waiting_for(world.wang, NOON) == ["李志强照旧来看您。"]

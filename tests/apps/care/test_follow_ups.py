@@ -9,9 +9,9 @@ import pytest
 
 from mulin.apps.care.actions import absence, follow_ups, pairing, visits
 from mulin.apps.care.models import FollowUp, Pair, Visit
-from mulin.core.access import hands
-from mulin.core.people.actions.moving import record_departure, undo_departure
-from mulin.core.records.owed import Task
+from mulin.core.access import task_assignment
+from mulin.core.people.actions.moves import record_departure, undo_departure
+from mulin.core.records.tasks import Task
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import arranged, helps, needs, news, paired, person, seen_by, tasks, visited
 from tests.browsers import signed_in
@@ -30,7 +30,7 @@ def test_the_neighbour_hears_who_comes_and_when_and_that_it_is_off(world: World,
 
 
 def owner(task: Task, world: World) -> str:
-    (hand,) = hands.find_task_assignees([task], world.worker, task.due).values()
+    (hand,) = task_assignment.find_task_assignees([task], world.worker, task.due).values()
     return hand.name if hand.taken else ""
 
 

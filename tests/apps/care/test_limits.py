@@ -6,7 +6,7 @@ import pytest
 
 from mulin.apps.care.actions import absence, emergency, visits
 from mulin.apps.care.models import Assessment, FollowUp, Helper, Pair, Run, Visit
-from mulin.apps.care.queries import pairs, week
+from mulin.apps.care.queries import pairs, weekly_visits
 from mulin.core.records import figures, retention
 from tests.apps.care.town import needs, person, seen_by, tasks
 from tests.figures import day, moment, refusal_of
@@ -98,7 +98,7 @@ def test_a_slip_is_due_in_six_days_and_its_visit_lapses_after_seven(world: World
         ["2026-03-10"],
     ]
     assert [
-        week.select_upcoming_visits(world.worker, moment(now)).count()
+        weekly_visits.select_upcoming_visits(world.worker, moment(now)).count()
         for now in ("2026-03-04 05:59", "2026-03-04 06:00")
     ] == [
         1,
@@ -108,7 +108,9 @@ def test_a_slip_is_due_in_six_days_and_its_visit_lapses_after_seven(world: World
 
 
 def test_a_visit_is_to_be_arranged_then_due_soon_then_late_then_long_overdue(world: World, pair: Pair) -> None:
-    assert [week.select_pairs_due_planning(world.worker, day(on)).count() for on in ("2026-03-01", "2026-03-02")] == [
+    assert [
+        weekly_visits.select_pairs_due_planning(world.worker, day(on)).count() for on in ("2026-03-01", "2026-03-02")
+    ] == [
         0,
         1,
     ]

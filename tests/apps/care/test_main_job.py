@@ -9,12 +9,12 @@ import pytest
 from django.http import Http404
 
 from mulin.apps.care.actions import pairing, visits
-from mulin.apps.care.actions.needing import AssessmentInput, record_assessment
+from mulin.apps.care.actions.assessments import AssessmentInput, record_assessment
 from mulin.apps.care.models import Pair, Run, Visit
-from mulin.apps.care.queries import mine
+from mulin.apps.care.queries import my_care
 from mulin.apps.care.queries.due import filter_overdue_pairs, filter_pairs_at_risk, filter_pairs_with_findings
 from mulin.apps.care.queries.proposals import build_run_context as told_of
-from mulin.core import gate, publishing
+from mulin.core import event_bus, gate
 from mulin.core.events import HelpConfirmed, HelpGiven
 from mulin.core.people.actions import withdraw_consent
 from mulin.core.people.models import Person
@@ -37,7 +37,7 @@ def world() -> World:
 def told() -> Iterator[list[HelpGiven]]:
     """What others hear of help that was given."""
     heard: list[HelpGiven] = []
-    with publishing._handlers.override({HelpConfirmed: (lambda event: heard.extend(event.given),)}):
+    with event_bus._handlers.override({HelpConfirmed: (lambda event: heard.extend(event.given),)}):
         yield heard
 
 
@@ -49,18 +49,20 @@ def test_from_the_need_to_confirmed_help_and_the_next_visit(world: World, told: 
     found = pairing.load_proposal(run)
     assert (found.proven, found.cover, found.alone) == (True, ((2, 1, 1, 0, 1),), ())
     (pair,) = pairing.adopt_pairing_run(run=run, by=world.worker, now=NOON)
-    assert mine.list_own_helping_pairs(li) == []
-    assert [[str(need) for need in words] for _pair, words in mine.list_pairs_awaiting_helper(li)] == [["有人说说话"]]
+    assert my_care.list_own_helping_pairs(li) == []
+    assert [[str(need) for need in words] for _pair, words in my_care.list_pairs_awaiting_helper(li)] == [
+        ["有人说说话"]
+    ]
     pairing.answer_proposed_pair(pair=pair, side="helper", yes=True, by=li, now=NOON)
-    assert mine.list_own_helping_pairs(li) == []
+    assert my_care.list_own_helping_pairs(li) == []
     pair = pairing.answer_proposed_pair(pair=pair, side="home", yes=True, by=world.worker, now=NOON)
-    assert mine.list_own_helping_pairs(li) == [pair]
+    assert my_care.list_own_helping_pairs(li) == [pair]
     assert pair.next_due == TODAY + timedelta(days=7)
 
     start = later(days=2)
     visit = visits.plan_visit(pair=pair, starts_at=start, minutes=60, service="company", by=li, now=NOON)
-    assert mine.find_pair_by_door_code(li, mine.derive_door_code(world.wang)) == pair
-    assert mine.find_pair_by_door_code(seen_by(world.wang), mine.derive_door_code(world.wang)) is None
+    assert my_care.find_pair_by_door_code(li, my_care.derive_door_code(world.wang)) == pair
+    assert my_care.find_pair_by_door_code(seen_by(world.wang), my_care.derive_door_code(world.wang)) is None
     visit = visits.begin_visit(visit=visit, how="code", by=li, now=start)
     visit = visits.end_visit(visit=visit, outcome="well", by=li, now=start + timedelta(minutes=50))
     with pytest.raises(Http404):
@@ -199,7 +201,7 @@ def test_without_her_yes_nothing_is_written_and_taking_it_back_ends_it(world: Wo
     (pair,) = paired(world)
     withdraw_consent(person=world.wang, purpose="care", by=seen_by(world.wang), now=later(days=1))
     pair.refresh_from_db()
-    assert (pair.state, pair.end, mine.list_own_helping_pairs(seen_by(world.li))) == ("ended", "consent", [])
+    assert (pair.state, pair.end, my_care.list_own_helping_pairs(seen_by(world.li))) == ("ended", "consent", [])
     with pytest.raises(Refusal):
         pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=later(days=1))
 
@@ -260,8 +262,8 @@ def test_the_door_code_finds_the_running_visit_before_a_later_one_of_the_day(wor
         visits.plan_visit(pair=pair, starts_at=later(hours=n), minutes=30, service="company", by=li, now=NOON)
         for n in (1, 4)
     )
-    assert mine.find_visit_for_day(pair, TODAY) == first
+    assert my_care.find_visit_for_day(pair, TODAY) == first
     visits.begin_visit(visit=first, how="code", by=li, now=later(hours=1))
-    assert mine.find_visit_for_day(pair, TODAY) == first
+    assert my_care.find_visit_for_day(pair, TODAY) == first
     visits.end_visit(visit=first, outcome="well", by=li, now=later(hours=2))
-    assert mine.find_visit_for_day(pair, TODAY) == second
+    assert my_care.find_visit_for_day(pair, TODAY) == second

@@ -10,13 +10,13 @@ from django.http import Http404
 from django.urls import reverse
 from django.utils import timezone
 
-from mulin.apps.care.actions import leaving, pairing, visits, weekly, whole_street
-from mulin.apps.care.actions.weekly import AgreedVisit, VisitSlip
+from mulin.apps.care.actions import pair_ending, pairing, pairing_job, visits, weekly_visits
+from mulin.apps.care.actions.weekly_visits import AgreedVisit, VisitSlip
 from mulin.apps.care.models import Pair, Run, Visit
-from mulin.apps.care.queries import week
+from mulin.apps.care.queries import weekly_visits as weekly_visits_queries
 from mulin.apps.care.queries.proposals import build_run_context as told_of
 from mulin.apps.timebank.models import Help
-from mulin.core import publishing
+from mulin.core import event_bus
 from mulin.core.events import HelpConfirmed, HelpGiven
 from mulin.core.jobs.running import run_next_job
 from mulin.core.records import checks
@@ -39,7 +39,7 @@ def world() -> World:
 @pytest.fixture
 def told() -> Iterator[list[HelpGiven]]:
     heard: list[HelpGiven] = []
-    with publishing._handlers.override({HelpConfirmed: (lambda event: heard.extend(event.given),)}):
+    with event_bus._handlers.override({HelpConfirmed: (lambda event: heard.extend(event.given),)}):
         yield heard
 
 
@@ -71,25 +71,27 @@ def test_slips_that_came_back_begin_the_pairs_both_sides_signed(world: World) ->
 
 def test_the_weeks_hours_suit_both_and_nobody_is_at_two_doors(world: World) -> None:
     rows = two(world)
-    found = week.suggest_visit_times(rows, TODAY)
+    found = weekly_visits_queries.suggest_visit_times(rows, TODAY)
     assert len({one.starts_at for one in found}) == 2
     assert all(to_local_date(one.starts_at) <= TODAY + timedelta(days=7) for one in found)
-    assert all(one.starts_at.astimezone(week.ZONE).hour >= 14 for one in found), "she has time in the afternoon"
+    assert all(one.starts_at.astimezone(weekly_visits_queries.ZONE).hour >= 14 for one in found), (
+        "she has time in the afternoon"
+    )
     agreed = [AgreedVisit(one.pair, one.starts_at, one.service) for one in found]
     with pytest.raises(Refusal, match="不能约两次"):
-        weekly.plan_weekly_visits(
+        weekly_visits.plan_weekly_visits(
             agreed=[agreed[0], AgreedVisit(rows[1], found[0].starts_at, "company")], by=world.worker, now=NOON
         )
-    assert len(weekly.plan_weekly_visits(agreed=agreed, by=world.worker, now=NOON)) == 2
-    assert weekly.plan_weekly_visits(agreed=agreed, by=world.worker, now=NOON) == [], "pressed twice"
-    assert not week.select_pairs_due_planning(world.worker, TODAY).exists()
+    assert len(weekly_visits.plan_weekly_visits(agreed=agreed, by=world.worker, now=NOON)) == 2
+    assert weekly_visits.plan_weekly_visits(agreed=agreed, by=world.worker, now=NOON) == [], "pressed twice"
+    assert not weekly_visits_queries.select_pairs_due_planning(world.worker, TODAY).exists()
 
 
 def test_a_signed_slip_counts_at_once_and_one_without_is_asked_about(world: World, told: list[HelpGiven]) -> None:
     rows = two(world)
     start = later(days=1)
     agreed = [AgreedVisit(row, start + number * HOUR, "company") for number, row in enumerate(rows)]
-    one, other = weekly.plan_weekly_visits(agreed=agreed, by=world.worker, now=NOON)
+    one, other = weekly_visits.plan_weekly_visits(agreed=agreed, by=world.worker, now=NOON)
     then = start + timedelta(days=2)
 
     def slip(visit: Visit, began: int, ended: int, *, signed: bool = True) -> VisitSlip:
@@ -104,9 +106,9 @@ def test_a_signed_slip_counts_at_once_and_one_without_is_asked_about(world: Worl
         ([slip(one, 0, 60), slip(other, 30, 90)], "同一个时间在两户"),
     ):
         with pytest.raises(Refusal, match=why):
-            weekly.record_visit_slips(slips=wrong, by=world.worker, now=then)
+            weekly_visits.record_visit_slips(slips=wrong, by=world.worker, now=then)
     assert (
-        weekly.record_visit_slips(
+        weekly_visits.record_visit_slips(
             slips=[slip(one, 0, 55), slip(other, 60, 100, signed=False)], by=world.worker, now=then
         )
         == 1
@@ -120,7 +122,7 @@ def test_a_signed_slip_counts_at_once_and_one_without_is_asked_about(world: Worl
     visits.confirm_or_deny_visit(visit=other, happened=True, by=world.callback, now=then)
     rows[0].refresh_from_db()
     assert rows[0].next_due == to_local_date(start) + timedelta(days=7)
-    assert not weekly.record_visit_slips(slips=[slip(one, 0, 55)], by=world.worker, now=then), (
+    assert not weekly_visits.record_visit_slips(slips=[slip(one, 0, 55)], by=world.worker, now=then), (
         "the same slip at another desk"
     )
     assert len(told) == 2
@@ -131,25 +133,25 @@ def test_a_signed_slip_counts_at_once_and_one_without_is_asked_about(world: Worl
 
 def test_a_slip_may_take_a_week_to_the_counter(world: World) -> None:
     (pair, _other) = two(world)
-    (visit,) = weekly.plan_weekly_visits(
+    (visit,) = weekly_visits.plan_weekly_visits(
         agreed=[AgreedVisit(pair, later(days=1), "company")], by=world.worker, now=NOON
     )
     assert visits.cancel_lapsed_visits(now=later(days=7)) == 0
-    assert list(week.select_visits_awaiting_slips(world.worker, later(days=7))) == [visit]
+    assert list(weekly_visits_queries.select_visits_awaiting_slips(world.worker, later(days=7))) == [visit]
     assert visits.cancel_lapsed_visits(now=later(days=9)) == 1
-    assert not week.select_visits_awaiting_slips(world.worker, later(days=9)).exists()
+    assert not weekly_visits_queries.select_visits_awaiting_slips(world.worker, later(days=9)).exists()
 
 
 def test_the_slip_of_a_visit_before_the_pair_ended_still_counts(world: World) -> None:
     one, other = two(world)
     hours = ((one, 24), (other, 27))
-    before, after = weekly.plan_weekly_visits(
+    before, after = weekly_visits.plan_weekly_visits(
         agreed=[AgreedVisit(pair, later(hours=hour), "company") for pair, hour in hours], by=world.worker, now=NOON
     )
     ended = later(hours=26)
     for pair in (one, other):
-        leaving.end_pair(pair=pair, side="home", by=world.worker, now=ended)
-    assert list(week.select_visits_awaiting_slips(world.worker, later(days=3))) == [before]
+        pair_ending.end_pair(pair=pair, side="home", by=world.worker, now=ended)
+    assert list(weekly_visits_queries.select_visits_awaiting_slips(world.worker, later(days=3))) == [before]
     after.refresh_from_db()
     assert after.state == "cancelled"
 
@@ -157,15 +159,15 @@ def test_the_slip_of_a_visit_before_the_pair_ended_still_counts(world: World) ->
         return VisitSlip(before, later(hours=hour), later(hours=hour + 0.5), "well", signed=True)
 
     with pytest.raises(Refusal, match="已经不结对了"):
-        weekly.record_visit_slips(slips=[slip(26.5)], by=world.worker, now=later(days=3))
+        weekly_visits.record_visit_slips(slips=[slip(26.5)], by=world.worker, now=later(days=3))
     with pytest.raises(Refusal, match="没有在结对"):
         visits.begin_visit(visit=before, how="phone", by=world.worker, now=ended)
-    assert weekly.record_visit_slips(slips=[slip(24)], by=world.worker, now=later(days=3)) == 1
+    assert weekly_visits.record_visit_slips(slips=[slip(24)], by=world.worker, now=later(days=3)) == 1
 
 
 def test_a_slip_that_comes_after_a_week_counts_unless_the_visit_was_called_off(world: World, time_machine) -> None:
     agreed = [AgreedVisit(pair, later(hours=hour), "company") for pair, hour in zip(two(world), (24, 27), strict=True)]
-    lapsed, off = weekly.plan_weekly_visits(agreed=agreed, by=world.worker, now=NOON)
+    lapsed, off = weekly_visits.plan_weekly_visits(agreed=agreed, by=world.worker, now=NOON)
     visits.cancel_visit(visit=off, by=world.worker, now=NOON)
     assert visits.cancel_lapsed_visits(now=later(days=9)) == 1
     time_machine.move_to(later(days=20))
@@ -194,7 +196,7 @@ def test_whose_assessment_has_run_out_keeps_her_helper_and_is_counted(world: Wor
 
 def test_a_helper_is_at_one_door_at_a_time(world: World) -> None:
     one, other = two(world)
-    first, second = weekly.plan_weekly_visits(
+    first, second = weekly_visits.plan_weekly_visits(
         agreed=[AgreedVisit(one, later(hours=1), "company"), AgreedVisit(other, later(hours=2), "company")],
         by=world.worker,
         now=NOON,
@@ -254,7 +256,7 @@ def test_a_whole_street_is_paired_in_the_background(world: World, monkeypatch: p
     needs(world.wang, world.worker)
     helps(world.li, world.worker)
     client = signed_in("gh-worker", "worker", world.gh)
-    monkeypatch.setattr(whole_street, "MAX_INLINE_HOUSEHOLDS", 0)
+    monkeypatch.setattr(pairing_job, "MAX_INLINE_HOUSEHOLDS", 0)
     waits = client.post(reverse("care:runs"), {"place": "GH"})
     assert not Run.objects.exists()
     assert client.get(waits.url).status_code == 200

@@ -16,10 +16,10 @@ from django.utils import timezone
 from PIL import Image
 
 from mulin.apps.care import entry_text
+from mulin.apps.care.actions import contacts as actions
 from mulin.apps.care.actions import emergency, notices
-from mulin.apps.care.actions import near as actions
 from mulin.apps.care.models import Contact, Emergency, Helper
-from mulin.apps.care.queries import near
+from mulin.apps.care.queries import contacts
 from mulin.core import gate
 from mulin.core.access.models import Look
 from mulin.core.notifications import queries as notifications
@@ -51,9 +51,9 @@ def test_the_nearest_of_each_role_is_there_for_a_door(world: World) -> None:
     named(world, world.gh, "网格老李")
     own = Place.objects.get(path="BG/GH/3/")
     named(world, own, "网格小王")
-    assert [one.name for one in near.list_nearest_contacts(world.wang.place_path)] == ["小桂", "网格小王"]
+    assert [one.name for one in contacts.list_nearest_contacts(world.wang.place_path)] == ["小桂", "网格小王"]
     named(world, own, "网格小赵")
-    assert [one.name for one in near.list_nearest_contacts(world.wang.place_path)] == ["小桂", "网格小赵"]
+    assert [one.name for one in contacts.list_nearest_contacts(world.wang.place_path)] == ["小桂", "网格小赵"]
     with pytest.raises(Http404):
         actions.appoint_contact(place=world.gh, role="grid", name="x", phone="1", by=world.stranger, now=NOON)
 
@@ -84,7 +84,7 @@ def test_doors_count_when_their_contact_answers_within_a_day_every_time(world: W
     contact = named(world, world.gh, "小桂", "worker")
 
     def told(days: float) -> tuple[int | None, int | None]:
-        (found,) = near.compute_contact_coverage([world.gh], later(days=days))
+        (found,) = contacts.compute_contact_coverage([world.gh], later(days=days))
         return found.named, found.prompt
 
     assert told(0) == (14, 0), "nobody has asked yet"
@@ -98,13 +98,13 @@ def test_doors_count_when_their_contact_answers_within_a_day_every_time(world: W
     actions.create_contact_request(contact=contact, person=world.li, by=world.worker, now=later(days=1))
     assert told(1.5) == (14, 14), "there is still time"
     assert told(2.1) == (14, 0)
-    (other,) = near.compute_contact_coverage([world.yx], NOON)
+    (other,) = contacts.compute_contact_coverage([world.yx], NOON)
     assert (other.named, other.prompt) == (0, 0)
 
 
 def test_few_doors_are_not_told(world: World) -> None:
     named(world, Place.objects.get(path="BG/GH/3/"), "小桂", "stair")
-    (found,) = near.compute_contact_coverage([world.gh], NOON)
+    (found,) = contacts.compute_contact_coverage([world.gh], NOON)
     assert (found.doors, found.named) == (2, None)
 
 
@@ -137,12 +137,12 @@ def test_the_glass_opens_one_door_for_a_day_and_a_second_person_looks(world: Wor
     )
     with pytest.raises(Http404):
         emergency.review_emergency_access(emergency=row, by=world.worker, now=timezone.now())
-    assert near.select_emergencies_to_review(world.clerk).get() == row
+    assert contacts.select_emergencies_to_review(world.clerk).get() == row
     (line,) = notifications.build_recipient_rows(list(notifications.list_waiting_recipients(world.clerk)))
     assert "紧急查看了一户" in line.texts[0].text
     assert (line.contact.name, line.contact.page) == (world.clerk.name, reverse("care:glass"))
     emergency.review_emergency_access(emergency=row, by=world.clerk, now=timezone.now())
-    assert not near.select_emergencies_to_review(world.clerk).exists()
+    assert not contacts.select_emergencies_to_review(world.clerk).exists()
     assert not notifications.list_waiting_recipients(world.clerk).exists(), "nobody has to ring her any more"
     Emergency.objects.update(until=timezone.now() - timedelta(seconds=1))
     assert elsewhere.get(opened.url).status_code == 404
@@ -151,7 +151,7 @@ def test_the_glass_opens_one_door_for_a_day_and_a_second_person_looks(world: Wor
 
 def test_who_opened_a_door_does_not_look_at_it_herself(world: World) -> None:
     row = emergency.open_emergency_access(person=world.wang, reason="hurt", by=world.clerk, now=NOON)
-    assert not near.select_emergencies_to_review(world.clerk).exists()
+    assert not contacts.select_emergencies_to_review(world.clerk).exists()
     with pytest.raises(Refusal):
         emergency.review_emergency_access(emergency=row, by=world.clerk, now=NOON)
 

@@ -8,13 +8,13 @@ from typing import Any
 import pytest
 from django.test import Client
 
-from mulin.apps.care.actions import follow_ups, outcomes
+from mulin.apps.care.actions import follow_up_outcomes, follow_ups
 from mulin.apps.care.models import FollowUp, Pair, Visit
 from mulin.apps.care.queries.due import filter_overdue_pairs
 from mulin.core.access.actions import grant_role
 from mulin.core.access.models import Login, Look
 from mulin.core.gate import SYSTEM
-from mulin.core.people.actions.moving import record_departure, undo_departure
+from mulin.core.people.actions.moves import record_departure, undo_departure
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import arranged, by_card, needs, news, tasks, visited
 from tests.browsers import signed_in
@@ -70,7 +70,7 @@ def test_a_stay_in_hospital_pauses_visits_until_a_worker_resumes_them(world: Wor
         arranged(pair, world.worker, 6)
     assert [len(tasks(world.worker, "care.paused", later(days=days))) for days in (7, 8)] == [0, 1]
 
-    outcomes.resume_visits(person=world.wang, by=world.worker, now=later(days=8))
+    follow_up_outcomes.resume_visits(person=world.wang, by=world.worker, now=later(days=8))
     assert [task.due for task in tasks(world.worker, "care.visit", later(days=8))] == [date(2026, 3, 13)]
     assert "请接着去" in news(world.li)
     assert "走访先停一停" not in news(world.li)

@@ -9,7 +9,7 @@ from django.test import Client
 from django.urls import reverse
 
 from mulin.apps.care.models import Pair
-from mulin.apps.care.queries.mine import derive_door_code
+from mulin.apps.care.queries.my_care import derive_door_code
 from mulin.core.access.models import Look
 from tests.apps.care.town import by_card, helps, needs, paired
 from tests.browsers import signed_in

@@ -14,7 +14,7 @@ from mulin.apps.care.models import (
     Stop,
     Visit,
 )
-from mulin.apps.care.queries import mine, near, pairs, week
+from mulin.apps.care.queries import contacts, my_care, pairs, weekly_visits
 from tests.access.tables import access_table
 from tests.access.town import HOUR, LONG_AGO, NOW, TODAY
 
@@ -98,10 +98,10 @@ def test_helper(town):
         any other           NOBODY
     """,
     arranged=pairs.select_managed_pairs,
-    whom_i_help=mine.list_own_helping_pairs,
-    at_door=lambda viewer, pair: mine.find_pair_by_door_code(viewer, mine.derive_door_code(pair.person)) == pair,
-    my_helpers=lambda viewer: mine.group_own_pairs(viewer, NOW)["helpers"] if viewer.person else [],
-    my_ended_pairs=lambda viewer: mine.group_own_pairs(viewer, NOW)["ended"] if viewer.person else [],
+    whom_i_help=my_care.list_own_helping_pairs,
+    at_door=lambda viewer, pair: my_care.find_pair_by_door_code(viewer, my_care.derive_door_code(pair.person)) == pair,
+    my_helpers=lambda viewer: my_care.group_own_pairs(viewer, NOW)["helpers"] if viewer.person else [],
+    my_ended_pairs=lambda viewer: my_care.group_own_pairs(viewer, NOW)["ended"] if viewer.person else [],
 )
 def test_pair(town):
     return {
@@ -114,7 +114,7 @@ def test_pair(town):
 
 
 def my_visits(part):
-    return lambda viewer: mine.group_own_visits(viewer, NOW)[part] if viewer.person else []
+    return lambda viewer: my_care.group_own_visits(viewer, NOW)[part] if viewer.person else []
 
 
 @access_table(
@@ -156,7 +156,7 @@ def my_visits(part):
     to_confirm=pairs.select_visits_to_confirm,
     made_by_me=my_visits("made"),
     mine_to_confirm=my_visits("to_confirm"),
-    agreed=lambda viewer: week.select_upcoming_visits(viewer, NOW),
+    agreed=lambda viewer: weekly_visits.select_upcoming_visits(viewer, NOW),
 )
 def test_visit(town):
     def plan(pair, start=NOW + HOUR, **more):
@@ -232,7 +232,7 @@ def test_contact(town):
         open        resident STAFF
         answered    NOBODY
     """,
-    open_asks=near.select_open_contact_requests,
+    open_asks=contacts.select_open_contact_requests,
 )
 def test_request_to_a_contact(town):
     return {
@@ -254,8 +254,8 @@ def test_request_to_a_contact(town):
         reviewed                NOBODY
         any other               secretary office
     """,
-    opened=near.select_emergency_accesses,
-    to_look_at=near.select_emergencies_to_review,
+    opened=contacts.select_emergency_accesses,
+    to_look_at=contacts.select_emergencies_to_review,
 )
 def test_emergency(town):
     def open_door(by, until, **more):

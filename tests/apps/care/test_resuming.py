@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from mulin.apps.care.actions import leaving, pairing, resuming
+from mulin.apps.care.actions import pair_ending, pair_resuming, pairing
 from mulin.apps.care.models import FollowUp, Pair
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications.models import Notification
@@ -18,14 +18,14 @@ pytestmark = pytest.mark.django_db
 @pytest.fixture
 def ended(world: World, pair: Pair) -> Pair:
     arranged(pair, world.worker)
-    leaving.end_pair(pair=pair, side="home", by=world.worker, now=later(minutes=1))
+    pair_ending.end_pair(pair=pair, side="home", by=world.worker, now=later(minutes=1))
     return pair
 
 
 def test_all_is_as_before_and_only_who_heard_is_told(world: World, ended: Pair) -> None:
     his = Notification.objects.filter(person=world.li, done_at=None).values_list("number", flat=True)
     notifications.record_contact_attempt(numbers=list(his), reached=True, by=world.worker, now=later(minutes=2))
-    assert resuming.undo_pair_end(pair=ended, by=world.colleague, now=later(minutes=10)) == 1
+    assert pair_resuming.undo_pair_end(pair=ended, by=world.colleague, now=later(minutes=10)) == 1
     ended.refresh_from_db()
     assert (ended.state, ended.parted, ended.visits.get().state) == ("active", False, "planned")
     assert "按错了" in news(world.li)
@@ -33,16 +33,16 @@ def test_all_is_as_before_and_only_who_heard_is_told(world: World, ended: Pair) 
     assert not [word for word in ("按错了", "不来了") if word in news(world.wang)]
     assert not FollowUp.objects.filter(done_at=None).exists()
     with pytest.raises(Refusal, match="已经撤回过"):
-        resuming.undo_pair_end(pair=ended, by=world.worker, now=later(minutes=10))
+        pair_resuming.undo_pair_end(pair=ended, by=world.worker, now=later(minutes=10))
 
 
 def test_not_after_ten_minutes_nor_across_a_ban(world: World, ended: Pair) -> None:
     with pytest.raises(Refusal, match="十分钟"):
-        resuming.undo_pair_end(pair=ended, by=world.worker, now=later(minutes=11))
+        pair_resuming.undo_pair_end(pair=ended, by=world.worker, now=later(minutes=11))
     how = {"by": world.worker, "now": later(minutes=2)}
-    leaving.ban_pairing(helper=ended.helper, person=ended.person, side="home", reason="吵过", **how)
+    pair_ending.ban_pairing(helper=ended.helper, person=ended.person, side="home", reason="吵过", **how)
     with pytest.raises(Refusal, match="分开"):
-        resuming.undo_pair_end(pair=ended, **how)
+        pair_resuming.undo_pair_end(pair=ended, **how)
     assert Pair.objects.get().parted
 
 
@@ -50,7 +50,7 @@ def test_a_successor_is_no_longer_asked(world: World, ended: Pair) -> None:
     helps(person(world, "赵新"), world.worker)
     how = {"by": world.worker, "now": later(minutes=2)}
     (asked,) = pairing.adopt_pairing_run(run=pairing.create_pairing_run(path="BG/GH/", **how), **how)
-    resuming.undo_pair_end(pair=ended, **how)
+    pair_resuming.undo_pair_end(pair=ended, **how)
     assert Pair.objects.get(pk=asked.pk).end == "withdrawn"
 
 
@@ -58,4 +58,4 @@ def test_not_when_the_helper_is_full_by_now(world: World, ended: Pair) -> None:
     needs(person(world, "孙老"), world.worker)
     paired(world)
     with pytest.raises(Refusal, match="户数满了"):
-        resuming.undo_pair_end(pair=ended, by=world.worker, now=later(minutes=2))
+        pair_resuming.undo_pair_end(pair=ended, by=world.worker, now=later(minutes=2))

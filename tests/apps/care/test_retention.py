@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from mulin.apps.care.models import Assessment
-from mulin.core.people.actions.moving import record_departure
+from mulin.core.people.actions.moves import record_departure
 from mulin.core.records import retention
 from tests.apps.care.town import needs
 from tests.world import NOON, World, later

@@ -14,7 +14,7 @@ from mulin.core.access.models import Login
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions as people
-from mulin.core.people.erasing import erase_person
+from mulin.core.people.erasure import erase_person
 from mulin.core.people.models import Person
 from mulin.core.places.models import Grid
 from mulin.core.records.days import to_local_date

@@ -5,11 +5,11 @@ from __future__ import annotations
 import pytest
 
 from mulin.apps.care import distances
-from mulin.apps.care.actions.needing import AssessmentInput, HelperOffer, validate_assessment, validate_helper_offer
+from mulin.apps.care.actions.assessments import AssessmentInput, HelperOffer, validate_assessment, validate_helper_offer
+from mulin.apps.care.rules.capacity import ReadyPair, list_pairs_within_capacity
 from mulin.apps.care.rules.due import compute_first_visit_due, compute_next_visit_due
-from mulin.apps.care.rules.room import ReadyPair, list_pairs_within_capacity
 from mulin.core.people.models import Person
-from mulin.core.records.definitions import MonthRange
+from mulin.core.records.indicator_definitions import MonthRange
 from tests.figures import day, refusal_of
 
 TODAY = day("2026-03-02")

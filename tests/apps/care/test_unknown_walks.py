@@ -14,9 +14,9 @@ from django.urls import reverse
 
 from mulin.apps.care.actions import pairing
 from mulin.apps.care.models import Pair, Run
-from mulin.core.places import walking
-from mulin.core.records import definitions
-from mulin.core.records.definitions import MonthRange
+from mulin.core.places import walking_network
+from mulin.core.records import indicator_definitions
+from mulin.core.records.indicator_definitions import MonthRange
 from mulin.core.records.models import Entry
 from tests import town
 from tests.apps.care.town import helps, needs, paired, person
@@ -29,7 +29,7 @@ pytestmark = pytest.mark.django_db
 @pytest.fixture
 def world() -> World:
     made = build()
-    walking.invalidate_walking_map()
+    walking_network.invalidate_walking_map()
     needs(made.wang, made.worker)
     helps(person(made, "周阿姨", "5"), made.worker)
     return made
@@ -38,7 +38,7 @@ def world() -> World:
 def put_on_the_map(world: World) -> None:
     town.build(world.gh)
     town.house(world.gh, "5", 1000)
-    walking.invalidate_walking_map()
+    walking_network.invalidate_walking_map()
 
 
 def show(world: World, run: Run) -> str:
@@ -46,7 +46,7 @@ def show(world: World, run: Run) -> str:
 
 
 def count_walks() -> list[tuple[int | None, bool]]:
-    figure = definitions.find_indicator_definition("walk", 2)
+    figure = indicator_definitions.find_indicator_definition("walk", 2)
     assert figure
     return [(case.good, case.silent) for case in figure.count(MonthRange(date(2026, 3, 1), date(2026, 3, 31)))]
 

@@ -9,12 +9,7 @@ import pytest
 from mulin.apps.care.actions import visits
 from mulin.apps.care.actions.wrong_person import reassign_visit
 from mulin.apps.care.models import Pair, Visit
-from mulin.apps.timebank.actions import (
-    accounts,
-    claims,
-    correcting,
-    objecting,
-)
+from mulin.apps.timebank.actions import accounts, claims, corrections, objections
 from mulin.apps.timebank.models import Help, Holder
 from mulin.core.people.models import Person
 from mulin.core.records import checks
@@ -50,7 +45,7 @@ def test_a_visit_moves_with_its_hours_and_both_references_are_kept(world: World,
         if what == "visit":
             reassign_visit(visit=visit, helper=world.li, person=right, by=world.worker, now=NOW)
         else:
-            correcting.correct_help_people(row=hours, helper=world.li, served=right, by=world.worker, now=NOW)
+            corrections.correct_help_people(row=hours, helper=world.li, served=right, by=world.worker, now=NOW)
 
     with pytest.raises(Refusal, match="先问过本人"):
         move()
@@ -70,6 +65,6 @@ def test_a_credited_visit_can_be_denied(world: World, visit: Visit, *, counts: b
     hours = claims.approve_help(row=Help.objects.get(), by=world.colleague, now=NOW)
     visits.confirm_or_deny_visit(visit=visit, happened=False, by=seen_by(world.wang), now=NOW)
     assert tasks(world.clerk, "hours.objection")
-    objecting.answer_help_objection(row=hours, counts=counts, why="两边都问过了", by=world.clerk, now=NOW)
+    objections.answer_help_objection(row=hours, counts=counts, why="两边都问过了", by=world.clerk, now=NOW)
     assert (Visit.objects.get().state, saved(world.li)) == (state, minutes)
     assert not list(checks.run_integrity_checks())

@@ -7,7 +7,7 @@ from datetime import date, datetime, timedelta
 from django.test import Client
 
 from mulin.apps.care.actions import pairing, visits
-from mulin.apps.care.actions.needing import AssessmentInput, HelperOffer, enlist_helper, record_assessment
+from mulin.apps.care.actions.assessments import AssessmentInput, HelperOffer, enlist_helper, record_assessment
 from mulin.apps.care.models import Helper, Pair, Visit
 from mulin.core.access import actions as access
 from mulin.core.gate import SYSTEM, Viewer
@@ -15,8 +15,8 @@ from mulin.core.notifications.models import Notification
 from mulin.core.people import search
 from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.normal import build_name_key
-from mulin.core.records import owed
+from mulin.core.places.normalization import build_name_key
+from mulin.core.records import tasks as records_tasks
 from tests.world import NOON, World, later
 
 YES = "我同意社区登记我需要什么帮助。"
@@ -97,6 +97,6 @@ def news(who: Person) -> str:
     return " ".join(Notification.objects.filter(person=who, done_at=None).values_list("text", flat=True))
 
 
-def tasks(viewer: Viewer, kind: str, now: datetime = NOON) -> list[owed.Task]:
+def tasks(viewer: Viewer, kind: str, now: datetime = NOON) -> list[records_tasks.Task]:
     """The lines of one kind on Today."""
-    return [task for task in owed.list_open_tasks(viewer, now=now) if task.kind.name == kind]
+    return [task for task in records_tasks.list_open_tasks(viewer, now=now) if task.kind.name == kind]

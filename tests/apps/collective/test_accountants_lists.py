@@ -11,7 +11,7 @@ from mulin.apps.collective.models import Asset, Contract, Stake
 from mulin.core.people.actions import add_person
 from mulin.core.places.models import Place
 from mulin.core.refusals import Refusal
-from mulin.project.imports import collective_words
+from mulin.project.imports import collective_terms
 from mulin.project.imports.command import add_list_import_parsers
 from mulin.project.imports.models import Import
 from tests.apps.collective.village import acting, file
@@ -46,11 +46,11 @@ def test_the_kind_of_an_asset_is_its_last_word():
         "pond": "坑塘水面 鱼塘",
     }
     assert {
-        kind: {collective_words.parse_asset_kind(word, "") for word in words.split()} for kind, words in kinds.items()
+        kind: {collective_terms.parse_asset_kind(word, "") for word in words.split()} for kind, words in kinds.items()
     } == {kind: {kind} for kind in kinds}
     for word in ("地毯", "园艺", "说不上来"):
         with pytest.raises(Refusal):
-            collective_words.parse_asset_kind(word, "")
+            collective_terms.parse_asset_kind(word, "")
 
 
 @verified

@@ -10,10 +10,10 @@ from mulin.apps.collective.actions import (
     assets,
     books,
     contracts,
-    deciding,
     members,
     payouts,
-    settling,
+    resolutions,
+    settlements,
     statements,
 )
 from mulin.apps.collective.actions.transaction import books_transaction
@@ -76,7 +76,7 @@ def test_books_and_assets(s: Scene) -> None:
 @who_may(
     {
         contracts.create_contracts: KEEPER,
-        deciding.propose_to_meeting: "collective.keep and meeting.call",
+        resolutions.propose_to_meeting: "collective.keep and meeting.call",
         contracts.void_contract: KEEPER,
         contracts.sign_contract: NOT_THE_TENANT,
         contracts.upload_signed_copy: KEEPER,
@@ -86,9 +86,9 @@ def test_books_and_assets(s: Scene) -> None:
         contracts.terminate_contract: NOT_THE_TENANT,
         amendments.draft_amendment: NOT_THE_TENANT,
         amendments.withdraw_amendment: KEEPER,
-        settling.set_old_arrears: NOT_THE_TENANT,
-        settling.cancel_contract_before_start: NOT_THE_TENANT,
-        settling.refund_rent: NOT_THE_TENANT,
+        settlements.set_old_arrears: NOT_THE_TENANT,
+        settlements.cancel_contract_before_start: NOT_THE_TENANT,
+        settlements.refund_rent: NOT_THE_TENANT,
     }
 )
 def test_contracts(s: Scene) -> None:
@@ -103,7 +103,7 @@ def test_contracts(s: Scene) -> None:
     ]
     small, large, old = do(contracts.create_contracts, books=row, contracts=written)
 
-    do(deciding.propose_to_meeting, row=large, procedure="member_assembly")
+    do(resolutions.propose_to_meeting, row=large, procedure="member_assembly")
     do(contracts.void_contract, contract=large, why="不租了")
     do(contracts.upload_signed_copy, contract=old, paper=PAPER)
     do(
@@ -126,12 +126,12 @@ def test_contracts(s: Scene) -> None:
     do(contracts.terminate_contract, contract=small, on=today + timedelta(days=30), why="提前解除")
     do(amendments.draft_amendment, contract=small, kind="remission", first=today, fen=100, why="受灾")
     do(amendments.withdraw_amendment, contract=small, why="不减了")
-    do(settling.set_old_arrears, contract=old, fen=500, why="旧账第 3 页")
+    do(settlements.set_old_arrears, contract=old, fen=500, why="旧账第 3 页")
     later = Contract(ground="before", signed_on=today, **terms | {"starts_on": today + timedelta(days=9)})
     contracts.create_contracts(books=row, contracts=[(later, [ponds[1]])], **s.system)
     contracts.record_rent_payment(contract=later, due=later.starts_on, fen=100, on=today, **s.system)
-    do(settling.cancel_contract_before_start, contract=later, on=today, why="不租了")
-    do(settling.refund_rent, contract=later, fen=100, on=today, why="退还")
+    do(settlements.cancel_contract_before_start, contract=later, on=today, why="不租了")
+    do(settlements.refund_rent, contract=later, fen=100, on=today, why="退还")
     s.wait(days=100)  # too late to call it a slip of the pen
     do(contracts.void_contract, contract=old, why="记错了", allowed=NOT_THE_TENANT)
 

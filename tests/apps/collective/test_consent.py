@@ -13,7 +13,7 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.collective import motions
-from mulin.apps.collective.actions import deciding, payouts
+from mulin.apps.collective.actions import payouts, resolutions
 from mulin.apps.collective.actions.transaction import books_transaction
 from mulin.apps.collective.models import Payout, Portion
 from mulin.apps.deliberation.models import Resolution
@@ -66,9 +66,9 @@ def test_the_room_offers_the_drafts_motion(village, keeper):
 def test_the_body_follows_from_the_kind_of_draft_and_not_from_its_title(village):
     gain, land = plan(village, "宅基地租金量化分配"), plan(village, source="compensation")
     with pytest.raises(Refusal, match="请选一种会"):
-        deciding.propose_to_meeting(row=land, procedure="member_delegates", **acting())
+        resolutions.propose_to_meeting(row=land, procedure="member_delegates", **acting())
     for row in (gain, land):
-        meeting = deciding.propose_to_meeting(row=row, procedure="member_assembly", **acting())
+        meeting = resolutions.propose_to_meeting(row=row, procedure="member_assembly", **acting())
     assert [one.subject for one in sittings.load_meeting_state(meeting).items.values()] == [
         "collective",
         "members_only",

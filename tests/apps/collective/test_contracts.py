@@ -10,7 +10,7 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.collective import motions, paper
-from mulin.apps.collective.actions import books, contracts, deciding, statements
+from mulin.apps.collective.actions import books, contracts, resolutions, statements
 from mulin.apps.collective.models import Asset, Contract, Statement
 from mulin.apps.collective.rules import rent
 from mulin.apps.deliberation import actions as floor
@@ -19,7 +19,8 @@ from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.models import AgendaItem
 from mulin.core.meetings.rules import ChannelCount
 from mulin.core.places.actions import add_place
-from mulin.core.records import checks, money, owed
+from mulin.core.records import checks, money
+from mulin.core.records import tasks as records_tasks
 from mulin.core.refusals import Refusal
 from tests.apps.collective.village import PAPER, acting, day, file, sign
 from tests.apps.governance.bodies import Sitting, serve
@@ -34,7 +35,7 @@ def page(row, client=None, at="contracts"):
 
 
 def tasks(village):
-    found = owed.list_open_tasks(viewer("secretary", village.place), now=timezone.now())
+    found = records_tasks.list_open_tasks(viewer("secretary", village.place), now=timezone.now())
     return {task.kind.name.removeprefix("collective."): task for task in found if "collective" in task.kind.name}
 
 
@@ -173,7 +174,7 @@ def test_below_the_local_threshold_the_minutes_do(village):
 def test_ninety_days_before_its_end_a_contract_goes_on_the_agenda_once(village):
     soon, _later = (village.earlier(code, ends_on=day(-days)) for code, days in (("Z02", 90), ("Z03", 91)))
     for _tick in range(2):
-        deciding.propose_expiring_contracts(now=timezone.now())
+        resolutions.propose_expiring_contracts(now=timezone.now())
     assert [(item.about, item.meeting.convenor) for item in AgendaItem.objects.all()] == [
         (soon.thread.number, village.books.group)
     ]
@@ -256,5 +257,5 @@ def test_a_lease_dropped_long_after_it_was_listed_stays_on_the_board_for_a_quart
 def test_no_meeting_is_called_for_a_dissolved_collective(village):
     village.earlier("Z02", ends_on=day(-30))
     dissolve_group(group=village.books.group, **acting())
-    deciding.propose_expiring_contracts(now=timezone.now())
+    resolutions.propose_expiring_contracts(now=timezone.now())
     assert not AgendaItem.objects.exists()

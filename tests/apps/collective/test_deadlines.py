@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from mulin.apps.collective.actions import assets, books, contracts, deciding, payouts
+from mulin.apps.collective.actions import assets, books, contracts, payouts, resolutions
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings import queries as sittings
 from mulin.core.meetings.models import AgendaItem
-from mulin.core.records import owed
+from mulin.core.records import tasks as records_tasks
 from tests.apps.collective.cooperative import OPENED, at, iso, moment
 
 
@@ -17,7 +17,7 @@ def due(world):
     """The due days of the tasks of one kind, as they stand on a day."""
 
     def days(kind, day):
-        tasks = owed.list_open_tasks(world.clerk, now=moment(day))
+        tasks = records_tasks.list_open_tasks(world.clerk, now=moment(day))
         return sorted(str(task.due) for task in tasks if task.kind.name == f"collective.{kind}")
 
     return days
@@ -86,7 +86,7 @@ def test_the_tick_puts_a_lease_on_the_agenda_from_ninety_days_before_until_its_l
     ended, last_day, in_ninety, in_ninety_one = (
         coop.lease(last=day) for day in ("2026-10-01", "2026-10-02", "2026-12-31", "2027-01-01")
     )
-    deciding.propose_expiring_contracts(now=moment("2026-10-02"))
+    resolutions.propose_expiring_contracts(now=moment("2026-10-02"))
     about = set(AgendaItem.objects.values_list("about", flat=True))
     on_agenda = [row.thread.number in about for row in (ended, last_day, in_ninety, in_ninety_one)]
     assert on_agenda == [False, True, True, False]
@@ -95,7 +95,7 @@ def test_the_tick_puts_a_lease_on_the_agenda_from_ninety_days_before_until_its_l
 def test_a_draft_joins_a_meeting_only_if_its_material_lies_open_for_ten_days(coop):
     def propose(day):
         row = coop.draft("2026-06-01", "2027-05-31")
-        return deciding.propose_to_meeting(row=row, procedure="member_delegates", **at(day))
+        return resolutions.propose_to_meeting(row=row, procedure="member_delegates", **at(day))
 
     meeting = propose("2026-03-01")
     meetings.call_meeting(number=meeting.thread.number, starts_at=moment("2026-03-21"), room="礼堂", **at("2026-03-01"))
@@ -110,7 +110,7 @@ def test_the_material_of_a_plan_holds_last_years_account_and_this_years(coop):
     row = payouts.create_payout_plan(
         books=coop.books, title="分配", fen=100_00, pay_on=iso("2027-03-01"), **at("2027-02-01")
     )
-    meeting = deciding.propose_to_meeting(row=row, procedure="member_delegates", **at("2027-02-01"))
+    meeting = resolutions.propose_to_meeting(row=row, procedure="member_delegates", **at("2027-02-01"))
     _plan, last_year, this_year = sittings.load_meeting_state(meeting).items[1].material.split("\n\n")
     assert last_year.split("\n") == [
         "2026年1月1日至2026年12月31日",

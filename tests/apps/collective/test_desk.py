@@ -9,10 +9,10 @@ from django.test import Client
 
 from mulin.apps.collective.actions import statements
 from mulin.apps.collective.models import Asset, Books, Contract, Stake
-from mulin.core import news
 from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.meetings.models import Attendance
 from mulin.core.people.actions import add_person
+from mulin.core.publications import news
 from mulin.core.records import figures, fragment_cache
 from tests.apps.collective.village import PAPER, acting, day, file
 from tests.queries import no_query_per_row

@@ -8,7 +8,7 @@ import pytest
 from django.test import Client
 
 from mulin.apps.collective import board, households, paper
-from mulin.apps.collective.actions import deciding, members, payouts
+from mulin.apps.collective.actions import members, payouts, resolutions
 from mulin.apps.collective.models import Payout, Stake
 from mulin.apps.deliberation import actions as floor
 from mulin.core.meetings import actions as meetings
@@ -66,7 +66,7 @@ def test_a_villages_list_comes_in_as_it_is_kept_and_only_living_adults_vote(roll
         ("集体股", "", "collective", 3000, False, ""),
     ]
     assert bring(roll, ROLL, dead="kept") == (0, 6, [])
-    voters = [one.name for one in deciding.list_voting_members(str(roll.books.group.uuid), day())]
+    voters = [one.name for one in resolutions.list_voting_members(str(roll.books.group.uuid), day())]
     assert voters == ["荷大", "荷二", "塘三", "柳大山", "柳远芳", "桥大娘"]
 
 

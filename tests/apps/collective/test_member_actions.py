@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from mulin.apps.collective import personal_data, queries
-from mulin.apps.collective.actions import deciding, members
+from mulin.apps.collective.actions import members, resolutions
 from mulin.apps.collective.models import Stake
 from mulin.core.records import checks
 from mulin.core.records.day_corrections import correct_record_dates
@@ -82,7 +82,7 @@ def test_members_vote_from_the_year_after_they_turn_eighteen_without_being_asked
     coop.member("以后加入", since="2027-01-01")
 
     def voters(day):
-        return [one.name for one in deciding.list_voting_members(str(coop.books.group.uuid), iso(day))]
+        return [one.name for one in resolutions.list_voting_members(str(coop.books.group.uuid), iso(day))]
 
     assert voters("2026-12-31") == ["十九岁", "不知哪年生"]
     assert voters("2027-01-01") == ["十九岁", "今年十八", "不知哪年生", "以后加入"]

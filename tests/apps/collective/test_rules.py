@@ -12,10 +12,10 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from mulin.apps.collective.rules import law, measures, rent, sharing
-from mulin.core import typed
+from mulin.apps.collective.rules import apportionment, law, measures, rent
+from mulin.core import parsing
 from mulin.core.refusals import Refusal
-from mulin.project.imports import collective_words
+from mulin.project.imports import collective_terms
 
 DAY = timedelta(days=1)
 
@@ -80,12 +80,12 @@ def test_on_every_day_of_ten_years_due_is_paid_plus_owed(first, days, how, chanc
 
 @given(st.integers(0, 10**11), st.lists(st.integers(1, 5000), min_size=1, max_size=40))
 def test_a_sum_is_shared_to_the_fen_and_the_largest_remainders_get_the_rest(fen, stakes):
-    got = sharing.apportion_by_stakes(fen, stakes)
+    got = apportionment.apportion_by_stakes(fen, stakes)
     exact = [Fraction(fen * stake, sum(stakes)) for stake in stakes]
     more = [one - floor(part) for one, part in zip(got, exact, strict=True)]
     assert sum(got) == fen
     assert set(more) <= {0, 1}
-    assert sum(more) == sharing.count_leftover_fen(fen, stakes)
+    assert sum(more) == apportionment.count_leftover_fen(fen, stakes)
     up, down = ([part % 1 for part, one in zip(exact, more, strict=True) if one == way] for way in (1, 0))
     assert not up or min(up) >= max(down)
 
@@ -94,7 +94,7 @@ KINDS = {"机动地": "land", "机耕路": "other", "机房": "building", "地�
 
 
 def fen(text):
-    return typed.parse_money(text).hundredths
+    return parsing.parse_money(text).hundredths
 
 
 @pytest.mark.parametrize(
@@ -108,8 +108,8 @@ def fen(text):
         (lambda head: measures.parse_yearly_rent("1200", head), "年租金（按季支付）", 120_000),
         (lambda head: measures.parse_yearly_rent("1200", head), "2026年月租金", 1_440_000),
         (lambda head: measures.parse_yearly_rent("1200", head), "第一年租金", 120_000),
-        (typed.find_area_unit, "面积（万平方米）", "万平方米"),
-        (typed.find_area_unit, "1.2万平方米", "平方米"),
+        (parsing.find_area_unit, "面积（万平方米）", "万平方米"),
+        (parsing.find_area_unit, "1.2万平方米", "平方米"),
         (lambda head: measures.parse_yearly_rent("1.8", head), "年租金（万元）", 1_800_000),
         *(
             (measures.parse_percent_increase, text, (250, 3))
@@ -123,12 +123,12 @@ def fen(text):
             for text in ("每两年递增500元", "每2年500元", "500元/2年")
         ),
         (measures.parse_rent_increase, "每年增加0.1万元", (0, 1, 1000_00)),
-        *((lambda text: collective_words.parse_asset_kind(text, ""), *one) for one in KINDS.items()),
-        (collective_words.parse_tenant_selection, "协商（未经招标）", "agreed"),
-        *((collective_words.is_household_contract, text, False) for text in ("非家庭承包", "家庭农场租赁")),
-        (collective_words.parse_payment_interval, "一年一交", 12),
-        (collective_words.parse_payment_interval, "每半年支付一次", 6),
-        (collective_words.parse_payment_interval, "一次性缴纳", 0),
+        *((lambda text: collective_terms.parse_asset_kind(text, ""), *one) for one in KINDS.items()),
+        (collective_terms.parse_tenant_selection, "协商（未经招标）", "agreed"),
+        *((collective_terms.is_household_contract, text, False) for text in ("非家庭承包", "家庭农场租赁")),
+        (collective_terms.parse_payment_interval, "一年一交", 12),
+        (collective_terms.parse_payment_interval, "每半年支付一次", 6),
+        (collective_terms.parse_payment_interval, "一次性缴纳", 0),
     ],
 )
 def test_what_is_clear_is_read(read, text, meant):
@@ -146,7 +146,7 @@ def test_what_is_clear_is_read(read, text, meant):
         ),
         (measures.parse_shares, "-1"),
         *((measures.parse_rent_increase, text) for text in ("每两三年500元", "每月100元", "每年500")),
-        *((collective_words.parse_tenant_selection, text) for text in ("非公开招标", "未通过平台")),
+        *((collective_terms.parse_tenant_selection, text) for text in ("非公开招标", "未通过平台")),
         (lambda text: measures.parse_yearly_rent(text, "租金"), "1500"),
         (lambda text: measures.parse_yearly_rent(text, "租金（元/亩/年）"), "800"),
         (lambda text: measures.parse_yearly_rent(text, "年租金（万元/亩）"), "0.8"),

@@ -8,7 +8,7 @@ import pytest
 from django.test import Client
 
 from mulin.apps.collective import queries
-from mulin.apps.collective.actions import amendments, contracts, settling
+from mulin.apps.collective.actions import amendments, contracts, settlements
 from mulin.apps.collective.actions.transaction import books_transaction
 from mulin.apps.collective.models import Contract, Payout, Stake
 from mulin.apps.deliberation import actions as floor
@@ -81,7 +81,7 @@ def test_a_lease_called_off_before_it_began_is_refunded_and_frees_its_asset(coop
     assert send(row, "counter", line=row.thread.money.get(kind="rent").uuid, why="记错了") == 422
     coop.lease("2026-07-01", "2027-06-30", of=list(row.assets.all()))
     with pytest.raises(Refusal, match="经会议减免"):
-        settling.cancel_contract_before_start(
+        settlements.cancel_contract_before_start(
             contract=coop.lease("2026-05-15"), on=iso("2026-05-01"), why="晚记", **at("2026-06-15")
         )
 
@@ -101,7 +101,7 @@ def test_old_arrears_are_owed_and_what_is_unknown_is_always_said(coop, send):
     assert send(row, "arrears", fen="5000", why="旧账第 3 页") == 302
     assert "欠 5,000.00 元（算到2026年5月15日）；2026年1月10日以前的没有记在这里，旧账转来欠租 5,000.00 元" in read(row)
     with pytest.raises(Refusal, match="经会议减免"):
-        settling.set_old_arrears(contract=row, fen=1, why="少收", **at("2026-06-23"))
+        settlements.set_old_arrears(contract=row, fen=1, why="少收", **at("2026-06-23"))
     assert send(row, "rent", due="2026-01-09", on="2026-06-15") == 302
     assert row.next_due == iso("2026-07-01")
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from mulin.apps.collective.rules import sharing
+from mulin.apps.collective.rules import apportionment
 
 
 @pytest.mark.parametrize(
@@ -26,5 +26,5 @@ from mulin.apps.collective.rules import sharing
     ],
 )
 def test_portions_are_rounded_down_and_the_rest_goes_by_remainders(fen, stakes, portions, left_over):
-    assert sharing.apportion_by_stakes(fen, stakes) == portions
-    assert sharing.count_leftover_fen(fen, stakes) == left_over
+    assert apportionment.apportion_by_stakes(fen, stakes) == portions
+    assert apportionment.count_leftover_fen(fen, stakes) == left_over

@@ -6,7 +6,7 @@ import pytest
 
 from mulin.apps.collective.actions import assets
 from mulin.apps.collective.models import Asset, Contract, Stake
-from mulin.core.csv_export import build_xlsx
+from mulin.core.exports.spreadsheets import build_xlsx
 from mulin.core.people.actions import add_person
 from mulin.project.imports import undoing
 from tests.apps.collective.village import ASSETS, acting, file

@@ -7,7 +7,7 @@ from uuid import uuid4
 from django.test import Client
 from django.urls import reverse
 
-from mulin.apps.collective.actions import contracts, deciding, statements
+from mulin.apps.collective.actions import contracts, resolutions, statements
 from mulin.core.access.models import Look
 from tests.apps.collective.village import Village, acting, day, sign
 from tests.queries import no_query_per_row
@@ -28,7 +28,7 @@ def test_a_contract_names_its_next_step(village, keeper):
     assert next_step(row) == "登记签订"
     sign(row)
     assert next_step(row) == "登记租金"
-    deciding.propose_to_meeting(row=other, procedure="member_assembly", **acting())
+    resolutions.propose_to_meeting(row=other, procedure="member_assembly", **acting())
     assert next_step(other) == "查看会议"
 
 

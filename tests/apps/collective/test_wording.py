@@ -6,7 +6,7 @@ from datetime import date
 
 import pytest
 
-from mulin.apps.collective import paper, wording
+from mulin.apps.collective import board_text, paper
 from mulin.apps.collective.models import Payout, Portion, Stake
 
 LEASE = {
@@ -60,7 +60,7 @@ PAYOUT = Payout(
     ],
 )
 def test_a_sum_is_shown_to_the_fen(fen, said):
-    assert wording.format_yuan(fen) == f"{said} 元"
+    assert board_text.format_yuan(fen) == f"{said} 元"
 
 
 @pytest.mark.parametrize(
@@ -68,7 +68,7 @@ def test_a_sum_is_shown_to_the_fen(fen, said):
     [(0, ""), (600_00, "600 平方米（0.9 亩）"), (49_99, "49.99 平方米（0.07 亩）"), (50_00, "50 平方米（0.08 亩）")],
 )
 def test_an_area_is_shown_in_mu_as_well(hundredths, said):
-    assert wording.format_area(hundredths) == said
+    assert board_text.format_area(hundredths) == said
 
 
 @pytest.mark.parametrize(
@@ -85,7 +85,7 @@ def test_an_area_is_shown_in_mu_as_well(hundredths, said):
     ],
 )
 def test_the_warnings_of_a_lease(facts, warnings):
-    assert wording.build_lease_description(LEASE | facts).warnings == warnings
+    assert board_text.build_lease_description(LEASE | facts).warnings == warnings
 
 
 @pytest.mark.parametrize(
@@ -97,30 +97,30 @@ def test_the_warnings_of_a_lease(facts, warnings):
     ],
 )
 def test_arrears_are_said_whatever_else_was_paid(facts, said):
-    assert wording.build_lease_description(LEASE | facts).paid == said
+    assert board_text.build_lease_description(LEASE | facts).paid == said
 
 
 @pytest.mark.parametrize(("rise", "years", "said"), [(0, 1, ""), (250, 1, "，每年涨 2.5%"), (500, 3, "，每 3 年涨 5%")])
 def test_the_rent_is_said_with_its_rise(rise, years, said):
     assert (
-        wording.build_lease_description(LEASE | {"rise": rise, "rise_years": years}).rent
+        board_text.build_lease_description(LEASE | {"rise": rise, "rise_years": years}).rent
         == f"每年 12,000.00 元，每季度交{said}"
     )
 
 
 def test_the_account_reads_from_top_to_bottom_with_all_arrears_beside_it():
     account = {"opening": 100_00, "came": [["rent", 30_00]], "went": [["tax", 5_50]], "closing": 124_50}
-    said = wording.list_account_totals(account | {"leases": [{"owed": 7_00}, {"owed": 0}, {"owed": 1_25}]})
+    said = board_text.list_account_totals(account | {"leases": [{"owed": 7_00}, {"owed": 0}, {"owed": 1_25}]})
     assert [text for _name, text in said] == ["100.00 元", "30.00 元", "−5.50 元", "124.50 元", "8.25 元"]
 
 
 def test_a_plan_takes_both_funds_off_first():
-    said = [text for _name, text in wording.describe_payout_plan(PAYOUT)]
+    said = [text for _name, text in board_text.describe_payout_plan(PAYOUT)]
     assert said == ["90,000.03 元", "−7,000.00 元", "−3,000.00 元", "80,000.03 元", "2026年7月1日"]
 
 
 def test_the_proof_adds_up_to_what_is_shared():
-    assert [text for _name, text in wording.describe_payout_arithmetic(PAYOUT)] == [
+    assert [text for _name, text in board_text.describe_payout_arithmetic(PAYOUT)] == [
         "2026年6月1日",
         "4",
         "80,000.03 元 ÷ 35.5 股 = 2,253.521971… 元",
@@ -139,7 +139,7 @@ def test_the_proof_adds_up_to_what_is_shared():
 )
 def test_a_members_own_line_can_be_checked_with_a_calculator(shares, fen, said):
     assert (
-        wording.describe_member_portion(Portion(stake=Stake(shares=shares), fen=fen), PAYOUT)
+        board_text.describe_member_portion(Portion(stake=Stake(shares=shares), fen=fen), PAYOUT)
         == f"80,000.03 元 × {said}"
     )
 

@@ -9,7 +9,7 @@ from typing import Any
 from django.utils import timezone
 
 from mulin.apps.collective import motions
-from mulin.apps.collective.actions import books, contracts, deciding, members
+from mulin.apps.collective.actions import books, contracts, members, resolutions
 from mulin.apps.collective.models import Contract, Stake
 from mulin.apps.collective.rules import rent
 from mulin.apps.deliberation import actions as floor
@@ -111,7 +111,7 @@ class Village:
     def sit(self, row: Any, procedure: str = "member_assembly", ago: int = 140) -> dict[str, Any]:
         """A meeting about the row, ready for signing in; gives what its actions take."""
         how = acting(ago + 16)
-        number = deciding.propose_to_meeting(row=row, procedure=procedure, **how).thread.number
+        number = resolutions.propose_to_meeting(row=row, procedure=procedure, **how).thread.number
         starts_at: datetime = acting(ago)["now"]
         owners = CallDetails(part=row.books.group.place, area=300) if procedure == "owners_major" else None
         meetings.call_meeting(number=number, starts_at=starts_at, room="礼堂", particulars=owners, **how)

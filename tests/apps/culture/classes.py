@@ -6,14 +6,14 @@ from datetime import datetime, timedelta
 
 from django.utils import timezone
 
-from mulin.apps.culture.actions import places, planning, rolls, signing
+from mulin.apps.culture.actions import attendance, lottery, planning, sign_ups
 from mulin.apps.culture.actions.planning import ActivityDescription, OccasionPlan, PlaceSettings
 from mulin.apps.culture.models import Activity
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people import search
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility, Place
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.records.days import record_missing_daily_checksums, start_of_day, to_local_date
 
 NAMES = [family + given for given in ("春兰", "秋生", "冬梅", "夏荷", "长青") for family in "赵钱孙周吴郑冯陈"]
@@ -63,19 +63,19 @@ class Class:
         return {"number": self.number, "by": by or self.by, "now": at(self.day + days, hour)}
 
     def sign(self, *people) -> list[str]:
-        return signing.sign_up_parties(
+        return sign_ups.sign_up_parties(
             parties=[one if isinstance(one, list) else [one] for one in people], **self.how()
         )
 
     def close(self) -> Class:
-        places.advance_due_lotteries(now=at(self.day + 1, 17))
+        lottery.advance_due_lotteries(now=at(self.day + 1, 17))
         return self
 
     def draw(self) -> Class:
         night = at(self.day + 2, 0.1)
         self.close()
         record_missing_daily_checksums(to_local_date(night), now=night)
-        places.advance_due_lotteries(now=night)
+        lottery.advance_due_lotteries(now=night)
         return self
 
     def standing(self, state: str) -> list:
@@ -83,4 +83,6 @@ class Class:
         return list(rows.select_related("person").order_by("rank", "pk"))
 
     def roll(self, came, order=1, **more):
-        return rolls.record_attendance(order=order, came=came, **self.how(2 + order, 12, more.pop("by", None)), **more)
+        return attendance.record_attendance(
+            order=order, came=came, **self.how(2 + order, 12, more.pop("by", None)), **more
+        )

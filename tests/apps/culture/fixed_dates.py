@@ -11,7 +11,7 @@ from mulin.apps.culture.actions.planning import ActivityDescription, OccasionPla
 from mulin.apps.culture.models import Activity, Occasion
 from mulin.core.gate import SYSTEM
 from mulin.core.places.models import Facility
-from mulin.core.records import owed
+from mulin.core.records import tasks
 from tests.figures import day, moment
 from tests.world import World
 
@@ -49,4 +49,4 @@ def record(activity: Activity, starts: str, minutes: int = 120, **columns: Any) 
 
 
 def due_days(world: World, kind: str, now: str) -> list[str]:
-    return [str(task.due) for task in owed.list_open_tasks(world.clerk, now=moment(now), only=kind)]
+    return [str(task.due) for task in tasks.list_open_tasks(world.clerk, now=moment(now), only=kind)]

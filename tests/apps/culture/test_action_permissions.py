@@ -8,20 +8,20 @@ from functools import partial
 
 from mulin.apps.culture.actions import (
     associations,
+    attendance,
     cardless,
-    checking,
-    closing,
+    cardless_review,
     dates,
     lessons,
-    offers,
-    places,
+    lottery,
     planning,
-    rolls,
-    signing,
-    uploading,
+    recording_uploads,
+    sign_up_deadline,
+    sign_ups,
+    waiting_list_offers,
 )
 from mulin.apps.culture.actions.planning import ActivityDescription, OccasionPlan
-from mulin.apps.culture.rules import filing
+from mulin.apps.culture.rules import associations as associations_rules
 from mulin.core.gate import ANONYMOUS
 from mulin.core.groups.actions import appoint_to_office, create_group
 from mulin.core.records import money
@@ -65,7 +65,7 @@ def test_an_association(s: Scene) -> None:
     s.do(
         associations.set_filing_requirements,
         step="filed",
-        terms=filing.FilingRequirements(s.today, 1, 0, (), "本地办法"),
+        terms=associations_rules.FilingRequirements(s.today, 1, 0, (), "本地办法"),
         by=s.clerk,
     )
     row = s.do(associations.found_association, about=about, place=s.world.gh, leader=wang, by=s.worker)
@@ -145,49 +145,49 @@ def test_planning_an_activity(s: Scene) -> None:
 
 @who_may(
     {
-        signing.sign_up_party: f"{RUNNERS} or guest",
-        signing.sign_up_parties: f"{RUNNERS} or guest",
-        signing.cancel_sign_up: f"{RUNNERS} or guest",
-        signing.accept_offered_place: f"{RUNNERS} or guest",
-        places.change_place_counts: RUNNERS,
-        places.record_draw_posted: RUNNERS,
-        closing.change_sign_up_deadline: RUNNERS,
-        offers.record_offer_told: RUNNERS,
+        sign_ups.sign_up_party: f"{RUNNERS} or guest",
+        sign_ups.sign_up_parties: f"{RUNNERS} or guest",
+        sign_ups.cancel_sign_up: f"{RUNNERS} or guest",
+        sign_ups.accept_offered_place: f"{RUNNERS} or guest",
+        lottery.change_place_counts: RUNNERS,
+        lottery.record_draw_posted: RUNNERS,
+        sign_up_deadline.change_sign_up_deadline: RUNNERS,
+        waiting_list_offers.record_offer_told: RUNNERS,
     }
 )
 def test_places_of_a_course(s: Scene) -> None:
     course, wang = announce_course(s, seats=2, kept=1), s.world.wang
     do = partial(s.do, number=course.number, by=s.worker)
-    do(signing.cancel_sign_up, code=do(signing.sign_up_party, party=[wang]))
+    do(sign_ups.cancel_sign_up, code=do(sign_ups.sign_up_party, party=[wang]))
     do(
-        signing.cancel_sign_up,
-        code=do(signing.sign_up_party, party=[wang], kept=True, allowed=f"{RUNNERS} but not guest"),
+        sign_ups.cancel_sign_up,
+        code=do(sign_ups.sign_up_party, party=[wang], kept=True, allowed=f"{RUNNERS} but not guest"),
     )
     do(
-        signing.cancel_sign_up,
+        sign_ups.cancel_sign_up,
         code=do(
-            signing.sign_up_party, party=[wang], namesake=True, allowed=f"{RUNNERS} or guest and activity.run anywhere"
+            sign_ups.sign_up_party, party=[wang], namesake=True, allowed=f"{RUNNERS} or guest and activity.run anywhere"
         ),
     )
-    do(signing.sign_up_party, party=["没登记的人"], allowed=RUNNERS)
-    do(closing.change_sign_up_deadline, closes_at=at(1, 16))
+    do(sign_ups.sign_up_party, party=["没登记的人"], allowed=RUNNERS)
+    do(sign_up_deadline.change_sign_up_deadline, closes_at=at(1, 16))
     course.sign(s.world.li)
     course.draw()
 
     s.now = at(2, 9)
-    do(places.record_draw_posted)
-    (code,) = do(signing.sign_up_parties, parties=[[wang]])
-    do(places.change_place_counts, places=9, kept=1)
-    do(offers.record_offer_told, code=code)
-    do(signing.accept_offered_place, code=code)
+    do(lottery.record_draw_posted)
+    (code,) = do(sign_ups.sign_up_parties, parties=[[wang]])
+    do(lottery.change_place_counts, places=9, kept=1)
+    do(waiting_list_offers.record_offer_told, code=code)
+    do(sign_ups.accept_offered_place, code=code)
 
 
-@who_may({checking.resolve_unchecked_sign_ups: "activity.run and people.edit"})
+@who_may({cardless_review.resolve_unchecked_sign_ups: "activity.run and people.edit"})
 def test_checking_sign_ups_made_without_a_card(s: Scene) -> None:
     course = announce_course(s, seats=8)
     cardless.sign_up_without_card(name="王桂芳", door="3-201", phone="00000001001", **course.how(by=ANONYMOUS))
     s.do(
-        checking.resolve_unchecked_sign_ups,
+        cardless_review.resolve_unchecked_sign_ups,
         number=course.number,
         answers={course.row.sign_ups.get().uuid: s.world.wang},
         by=s.worker,
@@ -196,24 +196,24 @@ def test_checking_sign_ups_made_without_a_card(s: Scene) -> None:
 
 @who_may(
     {
-        signing.sign_up_helpers: f"{RUNNERS} or guest",
-        rolls.record_attendance: RUNNERS,
-        rolls.confirm_helper_shifts: f"{RUNNERS} but not recorder or guest",
-        rolls.issue_course_certificates: f"{RUNNERS} or guest",
+        sign_ups.sign_up_helpers: f"{RUNNERS} or guest",
+        attendance.record_attendance: RUNNERS,
+        attendance.confirm_helper_shifts: f"{RUNNERS} but not recorder or guest",
+        attendance.issue_course_certificates: f"{RUNNERS} or guest",
     }
 )
 def test_the_roll(s: Scene) -> None:
     course, wang = announce_course(s, helpers=1), s.world.wang
     do = partial(s.do, number=course.number, by=s.worker)
-    do(signing.sign_up_helpers, order=1, people=[wang])
+    do(sign_ups.sign_up_helpers, order=1, people=[wang])
     s.now = at(3, 12)
-    do(rolls.record_attendance, order=1, came=[wang, s.world.li])
-    do(rolls.issue_course_certificates, person=s.world.li, allowed=RUNNERS)
-    do(rolls.issue_course_certificates, allowed=RUNNERS)
+    do(attendance.record_attendance, order=1, came=[wang, s.world.li])
+    do(attendance.issue_course_certificates, person=s.world.li, allowed=RUNNERS)
+    do(attendance.issue_course_certificates, allowed=RUNNERS)
     s.party("recorder", s.worker)
-    do(rolls.confirm_helper_shifts, order=1, by=s.colleague)
+    do(attendance.confirm_helper_shifts, order=1, by=s.colleague)
     s.party("guest", s.world.li)
-    do(rolls.issue_course_certificates, person=s.world.li)
+    do(attendance.issue_course_certificates, person=s.world.li)
 
 
 @who_may(
@@ -221,7 +221,7 @@ def test_the_roll(s: Scene) -> None:
         lessons.create_lesson: "press.write",
         lessons.update_lesson_draft: "press.write",
         lessons.set_lesson_captions: "press.write",
-        uploading.receive_upload_chunk: "press.write",
+        recording_uploads.receive_upload_chunk: "press.write",
         lessons.remove_draft_recordings: "press.write",
         lessons.submit_lesson_for_review: "press.write",
         lessons.publish_lesson: "press.publish but not writer",
@@ -237,7 +237,7 @@ def test_a_lesson(s: Scene) -> None:
     s.party("writer", s.worker)
     do(lessons.update_lesson_draft, words=replace(words, teacher="吴老师"))
     do(lessons.set_lesson_captions, data="WEBVTT\n\n00:00:01.000 --> 00:00:02.000\n不转账\n".encode())
-    do(uploading.receive_upload_chunk, size=1000, mark="m", offset=0, data=[b"ID3" + bytes(97)])
+    do(recording_uploads.receive_upload_chunk, size=1000, mark="m", offset=0, data=[b"ID3" + bytes(97)])
     do(lessons.remove_draft_recordings)
     do(lessons.submit_lesson_for_review)
     do(lessons.publish_lesson, by=s.secretary)

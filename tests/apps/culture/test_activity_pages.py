@@ -8,7 +8,7 @@ from django.test import Client
 from django.utils import timezone
 from icalendar import Calendar
 
-from mulin.apps.culture.actions import dates, lessons, places
+from mulin.apps.culture.actions import dates, lessons, lottery
 from mulin.apps.culture.actions.planning import OccasionPlan
 from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
 from mulin.core.access.actions import issue_neighbour_card
@@ -45,7 +45,7 @@ def test_a_class_from_the_counter_to_the_certificate(world):
     assert desk.get(f"{keep}slip.pdf?{slip.partition('?')[2]}").content.startswith(b"%PDF")
     with time_machine.travel(at(6, 12)):
         desk, roll = signed_in("gh-colleague", "worker", world.gh), f"{keep}1/"
-        places.advance_due_lotteries(now=timezone.now())
+        lottery.advance_due_lotteries(now=timezone.now())
         sent = {"do": "roll", "based_on": "new", f"m-{world.wang.uuid.hex}": "1", "others": "李志强 过路人"}
         assert "还没有标到没到：小宝" in desk.post(roll, sent).text
         assert desk.post(roll, sent | {"rest": "on"}).status_code == 302

@@ -8,17 +8,17 @@ from datetime import date
 import pytest
 from django.utils import timezone
 
-from mulin.apps.culture.actions import dates, places, planning, signing
+from mulin.apps.culture.actions import dates, lottery, planning, sign_ups
 from mulin.apps.culture.actions.planning import ActivityDescription, OccasionPlan
 from mulin.apps.culture.models import SignUp
 from mulin.apps.nearby.actions import facilities
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import appoint_to_office, create_group, end_office
-from mulin.core.notifications import watching
+from mulin.core.notifications import arrangement_checks
 from mulin.core.notifications.models import Notification, Setback
 from mulin.core.people.actions import record_departure
 from mulin.core.people.guests import GuestDetails
-from mulin.core.records import owed
+from mulin.core.records import tasks as records_tasks
 from mulin.core.records.days import to_local_date
 from mulin.project.tick import run_minute_tick
 from tests.apps.culture.classes import Class, at, room
@@ -43,7 +43,7 @@ def course(world, hall):
 
 def tasks(world, now=None) -> list[str]:
     run_minute_tick(now := now or at(0, 11))
-    return [task.text for task in owed.list_open_tasks(world.worker, now=now, only="culture.setback")]
+    return [task.text for task in records_tasks.list_open_tasks(world.worker, now=now, only="culture.setback")]
 
 
 def change(hall, hour: float, **facts) -> None:
@@ -110,7 +110,7 @@ def test_who_might_find_the_door_locked_is_warned_once_and_hears_when_it_is_open
 
 def test_a_smaller_room_is_news_only_when_those_with_a_place_do_not_fit(world, hall):
     course = Class(world.gh, room=hall, seats=3)
-    signing.sign_up_party(party=[world.wang, world.li], **course.how())
+    sign_ups.sign_up_party(party=[world.wang, world.li], **course.how())
     SignUp.objects.update(state=SignUp.State.IN)
     change(hall, 9.5, capacity=2)
     assert tasks(world, at(0, 9.5)) == ["手机课 · 场地坐不下"]
@@ -129,7 +129,7 @@ def test_a_handled_setback_is_a_task_again_for_another_cause(world, hall, course
     course.sign(world.li)
     change(hall, 10, capacity=1)
     assert tasks(world) == ["手机课 · 场地坐不下"]
-    watching.mark_setback_handled(setback=Setback.objects.get(), by=world.worker, now=at(0, 11))
+    arrangement_checks.mark_setback_handled(setback=Setback.objects.get(), by=world.worker, now=at(0, 11))
     assert (tasks(world), Notification.objects.count()) == ([], 2)
     facilities.close_facility(facility=hall, by=SYSTEM, now=at(0, 11))
     assert tasks(world) == ["手机课 · 场地已停用"]
@@ -137,8 +137,8 @@ def test_a_handled_setback_is_a_task_again_for_another_cause(world, hall, course
 
 def test_a_party_hears_that_fewer_places_leave_it_no_chance(world):
     course = Class(world.gh, seats=3)
-    signing.sign_up_party(party=[world.wang, world.li], **course.how())
-    places.change_place_counts(places=1, kept=0, **course.how())
+    sign_ups.sign_up_party(party=[world.wang, world.li], **course.how())
+    lottery.change_place_counts(places=1, kept=0, **course.how())
     assert tasks(world) == ["手机课 · 名额少于一起报名的人数"]
     assert "请分开报名" in waiting_for(world.li, at(0, 11))[0]
 
@@ -148,7 +148,9 @@ def test_ending_the_office_of_a_leader_asks_for_another(world):
     club = create_group(key="GH:club", kind="association", name="老年学堂", place=world.gh, **how)
     office = appoint_to_office(group=club, title="会长", person=world.li, starts_on=date(2020, 1, 1), **how)
     Class(world.gh, group=club, leader=world.li)
-    assert [one.title for _watch, one in watching.list_dependent_arrangements([office], at(0, 9))] == ["手机课"]
+    assert [one.title for _watch, one in arrangement_checks.list_dependent_arrangements([office], at(0, 9))] == [
+        "手机课"
+    ]
     assert tasks(world) == []
     end_office(office=office, **how)
     assert tasks(world) == ["手机课 · 带队人已卸任或不在本地"]
@@ -172,11 +174,11 @@ def test_the_forms_of_a_room_name_what_depends_on_it(world, hall, course):
 
 def test_a_quiet_check_asks_the_same_number_of_queries_however_much_is_arranged(world, hall, course):
     with statements() as few:
-        watching.check_arrangements(now=at(0, 11))
+        arrangement_checks.check_arrangements(now=at(0, 11))
     for day in (5, 10, 15):
         Class(world.gh, day=day, room=hall, seats=3).sign(world.li)
     with statements() as many:
-        watching.check_arrangements(now=at(0, 11))
+        arrangement_checks.check_arrangements(now=at(0, 11))
     assert len(many) == len(few)
 
 

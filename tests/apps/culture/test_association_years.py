@@ -7,7 +7,7 @@ from dataclasses import replace
 from mulin.apps.culture.actions import associations as actions
 from mulin.apps.culture.models import Association, FilingRule, Presence, YearAccount
 from mulin.apps.culture.queries import associations as queries
-from mulin.apps.culture.rules import filing
+from mulin.apps.culture.rules import associations
 from mulin.core.groups.models import Membership
 from mulin.core.people.models import Person
 from mulin.core.records import money
@@ -80,7 +80,7 @@ def test_hours_are_rounded_to_tenths_and_the_balance_may_be_negative() -> None:
 def test_an_active_association_entered_before_july_owes_its_account_by_the_end_of_march(world: World) -> None:
     june, july = found(world, "2026-06-30 23:59"), found(world, "2026-07-01 00:00", "桂花舞蹈队")
     assert due_days(world, "culture.account", "2027-01-01 00:00") == []
-    Association.objects.update(state=filing.FILED)
+    Association.objects.update(state=associations.FILED)
     assert [queries.owes_annual_account(row, 2026) for row in queries.get_association_queryset().order_by("pk")] == [
         True,
         False,
@@ -125,7 +125,7 @@ def test_filing_lies_not_in_the_future_and_registering_not_before_filing(world: 
     for step in ("filed", "registered"):
         actions.set_filing_requirements(
             step=step,
-            terms=filing.FilingRequirements(day("2026-01-01"), 1, 0, (), "办法"),
+            terms=associations.FilingRequirements(day("2026-01-01"), 1, 0, (), "办法"),
             by=how["by"],
             now=how["now"],
         )

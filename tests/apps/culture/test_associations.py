@@ -14,21 +14,25 @@ from mulin.apps.culture.actions import associations as actions
 from mulin.apps.culture.actions.associations import AssociationProfile
 from mulin.apps.culture.models import Activity, Association, Occasion, Presence, YearAccount
 from mulin.apps.culture.queries import associations as queries
-from mulin.apps.culture.rules import filing
+from mulin.apps.culture.rules import associations
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.actions import create_group
 from mulin.core.notifications.models import Notification
 from mulin.core.people import personal_data, search
 from mulin.core.people.models import Person
-from mulin.core.records import checks, money, owed
+from mulin.core.records import checks, money
+from mulin.core.records import tasks as records_tasks
 from mulin.core.records.models import Thread
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
 from tests.world import NOON, World, build, later
 
 CHOIR = AssociationProfile("桂花合唱团", "culture", "leisure", "唱歌", "每周二上午")
-FILING, REGISTERING = filing.DEFAULT_REQUIREMENTS[filing.FILED], filing.DEFAULT_REQUIREMENTS[filing.REGISTERED]
-CODE = "51000000MJ0000001" + filing.compute_credit_check_character("51000000MJ0000001")
+FILING, REGISTERING = (
+    associations.DEFAULT_REQUIREMENTS[associations.FILED],
+    associations.DEFAULT_REQUIREMENTS[associations.REGISTERED],
+)
+CODE = "51000000MJ0000001" + associations.compute_credit_check_character("51000000MJ0000001")
 
 
 @pytest.fixture
@@ -51,12 +55,12 @@ def joined(world: World, row: Association, count: int) -> None:
 
 
 def filed(world: World, row: Association, **more: Any) -> None:
-    said = {"step": filing.FILED, "papers": FILING.papers, "by": world.clerk, "now": NOON} | more
+    said = {"step": associations.FILED, "papers": FILING.papers, "by": world.clerk, "now": NOON} | more
     actions.record_association_filing(number=row.number, **said)
 
 
 def tasks(viewer: Viewer, days: int = 0) -> dict[str, date]:
-    return {task.kind.name: task.due for task in owed.list_open_tasks(viewer, now=later(days=days))}
+    return {task.kind.name: task.due for task in records_tasks.list_open_tasks(viewer, now=later(days=days))}
 
 
 def test_from_the_idea_through_sleep_to_its_end(world: World, choir: Association) -> None:
@@ -80,7 +84,7 @@ def test_from_the_idea_through_sleep_to_its_end(world: World, choir: Association
         actions.update_association(about=replace(CHOIR, name="另一个团"), **leader)
     actions.suspend_or_close_association(why="天冷", for_good=False, **leader)
     actions.reactivate_association(**leader)
-    assert Association.objects.get().state == filing.FILED
+    assert Association.objects.get().state == associations.FILED
     with pytest.raises(Refusal, match="由街道办"):
         actions.suspend_or_close_association(
             number=choir.number, why="散了", for_good=True, by=world.worker, now=later(days=9)
@@ -92,12 +96,12 @@ def test_from_the_idea_through_sleep_to_its_end(world: World, choir: Association
     assert not queries.list_visible_associations(world.worker, "list").exists()
     assert not list(checks.run_integrity_checks())
     YearAccount.objects.update(figures="{}")
-    Association.objects.update(state=filing.FILED)
+    Association.objects.update(state=associations.FILED)
     assert len(list(checks.run_integrity_checks())) == 2
 
 
 def test_registering_wants_fifty_members_thirty_thousand_yuan_and_its_code(world: World, choir: Association) -> None:
-    said = {"step": filing.REGISTERED, "papers": REGISTERING.papers, "fen": 30_000_00, "code": CODE.lower()}
+    said = {"step": associations.REGISTERED, "papers": REGISTERING.papers, "fen": 30_000_00, "code": CODE.lower()}
     joined(world, choir, 48)
     with pytest.raises(Refusal, match=r"要有 50 人.*社会团体登记管理条例"):
         filed(world, choir, **said)
@@ -114,8 +118,8 @@ def test_registering_wants_fifty_members_thirty_thousand_yuan_and_its_code(world
 
 
 def test_local_terms_hold_from_their_day(world: World, choir: Association) -> None:
-    local = filing.FilingRequirements(date(2026, 3, 2), 1, 0, (), "区里的办法")
-    actions.set_filing_requirements(step=filing.FILED, terms=local, by=world.clerk, now=NOON)
+    local = associations.FilingRequirements(date(2026, 3, 2), 1, 0, (), "区里的办法")
+    actions.set_filing_requirements(step=associations.FILED, terms=local, by=world.clerk, now=NOON)
     with pytest.raises(Refusal, match="10 人"):
         filed(world, choir, on=date(2026, 3, 1))
     filed(world, choir, papers=())

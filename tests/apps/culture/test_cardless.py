@@ -11,17 +11,18 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.culture import checks
-from mulin.apps.culture.actions import cardless, checking, rolls, signing
+from mulin.apps.culture.actions import attendance, cardless, cardless_review, sign_ups
 from mulin.apps.culture.models import Presence, SignUp
-from mulin.apps.culture.queries import lists
+from mulin.apps.culture.queries import sign_up_lists
 from mulin.core.access.models import Look
 from mulin.core.gate import ANONYMOUS, SYSTEM
 from mulin.core.people import personal_data
 from mulin.core.people.actions import withdraw_consent
 from mulin.core.people.actions.merging import unmerge_people
-from mulin.core.people.erasing import erase_person
+from mulin.core.people.erasure import erase_person
 from mulin.core.people.models import Consent, Merge, Person
-from mulin.core.records import owed, retention
+from mulin.core.records import retention
+from mulin.core.records import tasks as records_tasks
 from mulin.core.records.checks import Finding
 from mulin.core.refusals import Refusal
 from tests.apps.culture.classes import NAMES, Class, at, neighbours, room
@@ -52,11 +53,11 @@ def states(course) -> list[str]:
 def answer(course, world, *answers, days=0, hour=10) -> None:
     rows = course.row.sign_ups.filter(unchecked=True).order_by("pk")
     chosen = {row.uuid: one for row, one in zip(rows, answers, strict=False) if one}
-    checking.resolve_unchecked_sign_ups(answers=chosen, **course.how(days, hour, world.worker))
+    cardless_review.resolve_unchecked_sign_ups(answers=chosen, **course.how(days, hour, world.worker))
 
 
 def tasks(world, now, *names) -> list[str]:
-    return [name for name in names if list(owed.list_open_tasks(world.worker, now=now, only=name))]
+    return [name for name in names if list(records_tasks.list_open_tasks(world.worker, now=now, only=name))]
 
 
 def read_main(response) -> str:
@@ -142,7 +143,7 @@ def test_unchecked_sign_ups_have_a_quarter_of_the_places_in_the_draw(world):
     course.sign(world.wang, world.li)
     course.draw()
     assert states(course) == ["in"] * 2 + ["pending"] * 10 + ["in"] * 2
-    assert (len(lists.list_lottery_tickets(course.row)), find_faults()) == (4, [])
+    assert (len(sign_up_lists.list_lottery_tickets(course.row)), find_faults()) == (4, [])
 
 
 def test_unchecked_sign_ups_cannot_fill_a_room(world):
@@ -172,14 +173,14 @@ def test_who_is_confirmed_on_the_closing_day_joins_the_draw_and_a_latecomer_does
     answer(course, world, *["guest"] * 4, days=1, hour=20)
     course.draw()
     assert (sorted(states(course)[:3]), states(course)[3]) == (["in", "in", "waiting"], "waiting")
-    assert (len(lists.list_lottery_tickets(course.row)), find_faults()) == (3, [])
+    assert (len(sign_up_lists.list_lottery_tickets(course.row)), find_faults()) == (3, [])
 
 
 def test_the_receipt_accepts_an_offered_place(world):
     course, phone = Class(world.gh, seats=2), Client()
     codes = course.sign(world.wang, world.li)
     receipt, url = scan(course.close(), days=1, hour=18), f"/activities/{course.number}/receipt/"
-    signing.cancel_sign_up(code=codes[0], **course.how(2))
+    sign_ups.cancel_sign_up(code=codes[0], **course.how(2))
     with time_machine.travel(at(2, 10)):
         assert "要这个名额" in phone.post(url, receipt._asdict(), follow=True).text
         phone.post(url, {"do": "accept", "code": receipt.code})
@@ -231,7 +232,7 @@ def test_a_shift_of_a_stall_is_taken_on_the_festivals_page(world):
     for said, shown in ((WANG, "说好了来帮忙"), (STRANGER, "等社区核对")):
         form = read_form(phone.get(f"/activities/{festival.number}/"), "help")
         assert shown in phone.post(f"/activities/{festival.number}/help/", form | said, follow=True).text
-    signing.sign_up_helpers(order=1, people=[world.li], **stall.how())
+    sign_ups.sign_up_helpers(order=1, people=[world.li], **stall.how())
     answer(stall, world, world.wang, "guest")
     assert states(stall) == ["in", "full", "in"]
 
@@ -240,12 +241,12 @@ def test_hours_wait_for_the_check_even_when_the_leader_has_signed(world):
     (leader,) = neighbours(world.door, 1)
     course = Class(world.gh, kind="shift", helpers=4, leader=leader)
     scan(course, order=1, **WANG)
-    signing.sign_up_helpers(order=1, people=[world.li], **course.how())
+    sign_ups.sign_up_helpers(order=1, people=[world.li], **course.how())
     course.roll(list(SignUp.objects.all()), signed=True)
     assert tasks(world, at(3, 13), "culture.check", "culture.hours") == ["culture.check"]
     answer(course, world, world.wang, days=3, hour=13)
     assert tasks(world, at(3, 14), "culture.check", "culture.hours") == ["culture.hours"]
-    rolls.confirm_helper_shifts(order=1, **course.how(3, 14, world.worker))
+    attendance.confirm_helper_shifts(order=1, **course.how(3, 14, world.worker))
     assert Presence.objects.get(person=world.wang).confirmer
 
 

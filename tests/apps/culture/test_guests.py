@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from django.utils import timezone
 
-from mulin.apps.culture.actions import dates, rolls, signing
+from mulin.apps.culture.actions import attendance, dates, sign_ups
 from mulin.apps.culture.models import Activity, Presence, SignUp
 from mulin.core.gate import SYSTEM
 from mulin.core.notifications.models import Notification
@@ -13,7 +13,7 @@ from mulin.core.people import guests
 from mulin.core.people.actions import add_person, merge_people, unmerge_people
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Merge, Person
-from mulin.core.records import checks, owed, retention
+from mulin.core.records import checks, retention, tasks
 from mulin.project.tick import run_minute_tick
 from tests.apps.culture.classes import Class, at, neighbours
 from tests.apps.sharing.shelves import with_card
@@ -41,7 +41,7 @@ def listed(course):
 
 
 def asked(world):
-    return [task.url for task in owed.list_open_tasks(world.worker, now=timezone.now(), only="people.guest")]
+    return [task.url for task in tasks.list_open_tasks(world.worker, now=timezone.now(), only="people.guest")]
 
 
 @pytest.mark.parametrize(
@@ -67,8 +67,8 @@ def test_a_guest_hears_of_her_turn_and_of_a_cancelled_date(world, desk):
     course = Class(world.gh, seats=1, dates=2)
     (first,) = course.sign(world.wang)
     course.close()
-    signing.sign_up_party(party=[GuestDetails("冶阿依莎", PHONE)], **course.how(1, 18))
-    signing.cancel_sign_up(code=first, **course.how(1, 19))
+    sign_ups.sign_up_party(party=[GuestDetails("冶阿依莎", PHONE)], **course.how(1, 18))
+    sign_ups.cancel_sign_up(code=first, **course.how(1, 19))
     dates.cancel_occasion(order=2, why="停电", **course.how(1, 20))
     hers = " ".join(Notification.objects.filter(person__guest=True, way="call").values_list("text", flat=True))
     assert ["轮到" in hers, "不办了" in hers] == [True, True]
@@ -131,7 +131,7 @@ def test_a_guest_who_moves_in_takes_her_place_and_her_certificate_along(world, c
     course.sign(GuestDetails("马兰", PHONE))
     guest = guests.list_guests().get()
     course.roll(course.standing("in"))
-    (proof,) = rolls.issue_course_certificates(**course.how(4))
+    (proof,) = attendance.issue_course_certificates(**course.how(4))
     resident = add_person(name="马兰", place=world.door, by=world.worker, now=at(5))
     kept = merge_people(keep=guest, other=resident, by=world.worker, now=at(5))
     proof.refresh_from_db()

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from mulin.apps.culture.actions import lessons, uploading
+from mulin.apps.culture.actions import lessons, recording_uploads
 from mulin.apps.culture.models import Upload
 from tests.apps.culture.fixed_dates import NOW, due_days
 from tests.figures import moment, refusal_of
@@ -25,7 +25,7 @@ def number(world: World) -> str:
 
 def begin_upload(world: World, number: str, size: int) -> str:
     piece = {"size": size, "mark": "m", "offset": 0, "data": [b"ID3"]}
-    return refusal_of(uploading.receive_upload_chunk, number=number, by=world.worker, now=moment(NOW), **piece)
+    return refusal_of(recording_uploads.receive_upload_chunk, number=number, by=world.worker, now=moment(NOW), **piece)
 
 
 def test_an_upload_has_at_most_4_gb_and_needs_thrice_its_size_and_1_gb_free(
@@ -43,7 +43,7 @@ def test_an_upload_has_at_most_4_gb_and_needs_thrice_its_size_and_1_gb_free(
 def test_an_unfinished_upload_is_kept_for_seven_days(world: World, number: str) -> None:
     begin_upload(world, number, 9999)
     for now, left in (("2027-03-08 07:00", 1), ("2027-03-08 07:01", 0)):
-        uploading.sweep_recordings(now=moment(now))
+        recording_uploads.sweep_recordings(now=moment(now))
         assert Upload.objects.count() == left
 
 

@@ -15,14 +15,14 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.culture import ffmpeg, films
-from mulin.apps.culture.actions import lessons, uploading
+from mulin.apps.culture import ffmpeg, recording_storage
+from mulin.apps.culture.actions import lessons, recording_uploads
 from mulin.apps.culture.models import Lesson, Upload
 from mulin.apps.culture.rules import captions, recordings
 from mulin.apps.culture.views.lessons import SLICE
 from mulin.core.jobs.running import run_next_job
 from mulin.core.people.actions.consents import withdraw_consent
-from mulin.core.records import checks, owed
+from mulin.core.records import checks, tasks
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
 from tests.world import NOON, World, build, later, photo
@@ -67,7 +67,7 @@ def work() -> int:
 
 
 def uploaded(world: World, number: str, data: bytes) -> Lesson:
-    uploading.receive_upload_chunk(
+    recording_uploads.receive_upload_chunk(
         number=number, size=len(data), mark="m", offset=0, data=[data], by=world.worker, now=NOON
     )
     work()
@@ -94,18 +94,18 @@ def test_an_upload_goes_on_where_it_broke_off(world: World, number: str) -> None
         lessons.submit_lesson_for_review(number=number, by=world.worker, now=NOON)
     assert [send(1000, len(MP3)), send(1000, len(MP3))] == [len(MP3)] * 2
     assert work() == 1
-    assert (films.get_recordings_folder() / Lesson.objects.get().sound).read_bytes() == MP3
+    assert (recording_storage.get_recordings_folder() / Lesson.objects.get().sound).read_bytes() == MP3
 
 
 @pytest.mark.usefixtures("bare")
 def test_without_ffmpeg_an_iphone_film_says_what_to_set(world: World, number: str) -> None:
     assert "兼容性最佳" in uploaded(world, number, mp4(b"hvc1")).get_problem_display()
-    assert "culture.mend" in {task.kind.name for task in owed.list_open_tasks(world.worker, now=NOON)}
+    assert "culture.mend" in {task.kind.name for task in tasks.list_open_tasks(world.worker, now=NOON)}
     assert uploaded(world, number, mp4(b"avc1")[:3000]).problem == "broken"
     with pytest.raises(Refusal, match="不是录像"):
         uploaded(world, number, photo())
     row = uploaded(world, number, mp4(b"avc1"))
-    kept = (films.get_recordings_folder() / row.film).read_bytes()
+    kept = (recording_storage.get_recordings_folder() / row.film).read_bytes()
     assert (row.problem, len(kept), WHERE in kept) == ("", len(mp4(b"avc1")), False)
     assert recordings.read_mp4_codecs(io.BytesIO(kept)).film == {b"avc1"}
 
@@ -141,20 +141,20 @@ def test_the_proxy_has_only_what_is_published(
     (public := tmp_path / "public").mkdir()
     settings.MULIN_FILMS = str(public)
     film = uploaded(world, number, mp4(b"avc1")).film
-    uploading.sweep_recordings(now=NOON)
+    recording_uploads.sweep_recordings(now=NOON)
     assert (work(), list(public.iterdir())) == (0, [])
     publish(world, number)
     work()
     assert (public / film).stat().st_mode & 0o777 == 0o644
     assert f'src="/films/{film}"' in Client().get(f"/lessons/{number}/").text
     (public / film).unlink()  # as after a restore
-    uploading.sweep_recordings(now=NOON)
+    recording_uploads.sweep_recordings(now=NOON)
     work()
     assert (public / film).exists()
     with django_capture_on_commit_callbacks(execute=True):
         withdraw_consent(person=world.wang, purpose="photo", by=world.worker, now=NOON)
     assert not (public / film).exists()
-    assert not (films.get_recordings_folder() / film).exists()
+    assert not (recording_storage.get_recordings_folder() / film).exists()
     assert "两脚放平" in Client().get(f"/lessons/{number}/").text
     assert not list(checks.run_integrity_checks())
     Lesson.objects.update(text="别的话")
@@ -162,13 +162,13 @@ def test_the_proxy_has_only_what_is_published(
 
 
 def test_nobody_publishes_her_own_and_what_nobody_finishes_goes(world: World, number: str) -> None:
-    uploading.receive_upload_chunk(
+    recording_uploads.receive_upload_chunk(
         number=number, size=9999, mark="m", offset=0, data=[b"ID3"], by=world.clerk, now=NOON
     )
-    uploading.sweep_recordings(now=later(days=6))
+    recording_uploads.sweep_recordings(now=later(days=6))
     assert Upload.objects.exists()
-    uploading.sweep_recordings(now=later(days=40_000))
-    assert not list(films.get_recordings_folder().iterdir())
+    recording_uploads.sweep_recordings(now=later(days=40_000))
+    assert not list(recording_storage.get_recordings_folder().iterdir())
     with pytest.raises(Refusal, match="您写过"):
         publish(world, number)
 
@@ -184,7 +184,7 @@ def test_ffmpeg_makes_a_film_and_an_mp3_step_by_step(
     made = f"-f lavfi -i color=s=540x960:r=5:d=1.6 -f lavfi -i sine=d=2 -c:v mpeg4 -metadata location={WHERE.decode()}"
     subprocess.run(["ffmpeg", "-v", "error", *made.split(), source], check=True)
     row = uploaded(world, number, source.read_bytes())
-    film = films.get_recordings_folder() / row.film
+    film = recording_storage.get_recordings_folder() / row.film
     said = subprocess.check_output(["ffprobe", "-v", "error", "-show_streams", "-of", "json", film])
     picture, sound = json.loads(said)["streams"]
     assert (picture["codec_name"], picture["width"], sound["codec_name"]) == ("h264", 480, "aac")
@@ -193,7 +193,8 @@ def test_ffmpeg_makes_a_film_and_an_mp3_step_by_step(
     assert data.index(b"moov") < data.index(b"mdat")
     assert WHERE not in data
     assert (
-        recordings.detect_container_format((films.get_recordings_folder() / row.sound).read_bytes()) == recordings.MP3
+        recordings.detect_container_format((recording_storage.get_recordings_folder() / row.sound).read_bytes())
+        == recordings.MP3
     )
     assert uploaded(world, number, mp4(b"avc1")[:3000]).problem == "broken"
 

@@ -5,15 +5,15 @@ from __future__ import annotations
 import pytest
 from django.test import Client
 
-from mulin.apps.culture.actions import associations, dates, planning, rolls, signing
+from mulin.apps.culture.actions import associations, attendance, dates, planning, sign_ups
 from mulin.apps.culture.actions.associations import AssociationProfile
 from mulin.apps.culture.actions.planning import ActivityDescription
 from mulin.apps.culture.models import SignUp
-from mulin.core.notifications import personal
+from mulin.core.notifications import private_notices
 from mulin.core.notifications.models import Notification
 from mulin.core.people.actions import merge_people, move_person, record_departure, undo_departure, unmerge_people
 from mulin.core.people.models import Merge, Proof
-from mulin.core.records import checks, owed
+from mulin.core.records import checks, tasks
 from tests.apps.culture.classes import Class, at, neighbours
 from tests.browsers import signed_in
 
@@ -48,11 +48,13 @@ def waiting_news(person):
 
 
 def hear_all(world, now):
-    personal.mark_told_by_worker(list(Notification.objects.values_list("about", flat=True)), by=world.worker, now=now)
+    private_notices.mark_told_by_worker(
+        list(Notification.objects.values_list("about", flat=True)), by=world.worker, now=now
+    )
 
 
 def vacancies(world):
-    return [task.text for task in owed.list_open_tasks(world.worker, now=at(2, 12), only="people.vacancy")]
+    return [task.text for task in tasks.list_open_tasks(world.worker, now=at(2, 12), only="people.vacancy")]
 
 
 def drawn(world, people):
@@ -88,15 +90,15 @@ def test_an_accepted_place_stays_given_and_she_is_first_in_line(world, people):
     course = drawn(world, people)
     hers, other = course.standing("in")
     leave(world, hers.person)
-    signing.accept_offered_place(code=course.standing("offered")[0].code, **course.how(2, 9.5))
+    sign_ups.accept_offered_place(code=course.standing("offered")[0].code, **course.how(2, 9.5))
     assert undo(world, hers.person) == [
         "“手机课”的名额这期间给了别人。本人排在候补第一位，会通知本人；也可以增加名额。"
     ]
     assert "候补第一位" in waiting_news(hers.person)
     assert not list(checks.run_integrity_checks())
-    signing.cancel_sign_up(code=other.code, **course.how(2, 11))
+    sign_ups.cancel_sign_up(code=other.code, **course.how(2, 11))
     assert course.standing("offered") == [hers]
-    signing.accept_offered_place(code=hers.code, **course.how(2, 12))
+    sign_ups.accept_offered_place(code=hers.code, **course.how(2, 12))
 
 
 @pytest.mark.parametrize(("left", "back", "state"), [((0, 10), (0, 11), "entered"), ((0, 10), (2, 10), "waiting")])
@@ -144,11 +146,11 @@ def test_whoever_really_was_away_signs_up_anew(world, people):
 @pytest.mark.parametrize("filled", [False, True])
 def test_a_shift_is_hers_again_unless_it_was_filled(world, people, filled):
     course = Class(world.gh, helpers=1, leader=world.li)
-    signing.sign_up_helpers(order=1, people=[people[0]], **course.how())
+    sign_ups.sign_up_helpers(order=1, people=[people[0]], **course.how())
     leave(world, people[0])
     assert "又缺人了" in waiting_news(world.li)
     if filled:
-        signing.sign_up_helpers(order=1, people=[people[1]], **course.how(2, 9.5))
+        sign_ups.sign_up_helpers(order=1, people=[people[1]], **course.how(2, 9.5))
     assert len(undo(world, people[0])) == filled
     assert SignUp.objects.get(state="in").person == people[filled]
     assert waiting_news(world.li) == ""
@@ -180,7 +182,7 @@ def test_an_association_stops_naming_its_leader_on_the_day_he_founded_it(world, 
     leave(world, world.li, now)
     assert "李志强" not in Client().get(page).text
     assert "不能再担任" in waiting_news(people[0])
-    (task,) = owed.list_open_tasks(world.worker, now=now, only="people.vacancy")
+    (task,) = tasks.list_open_tasks(world.worker, now=now, only="people.vacancy")
     assert f"{page}keep/?do=lead" in signed_in("gh-worker", "worker", world.gh).get(task.url).text
     associations.change_association_leader(number=row.number, leader=people[0], by=world.worker, now=now)
     assert vacancies(world) == []
@@ -207,7 +209,7 @@ def test_parting_two_records_never_gives_out_more_places_than_there_are(world, p
     course = drawn(world, people)
     one, other = (row.person for row in course.standing("in"))
     merge_people(keep=one, other=other, by=world.worker, now=at(2, 9))
-    signing.accept_offered_place(code=course.standing("offered")[0].code, **course.how(2, 9.5))
+    sign_ups.accept_offered_place(code=course.standing("offered")[0].code, **course.how(2, 9.5))
     said = []
     unmerge_people(merge=Merge.objects.get(), by=world.worker, now=at(2, 10), report=said.append)
     assert [row.rank for row in course.standing("waiting")] == [0, 4]
@@ -218,10 +220,10 @@ def test_a_merge_leaves_one_certificate_and_the_other_number_says_so(world, peop
     course = Class(world.gh, dates=2)
     course.roll(people[:2])
     course.roll(people[1:2], order=2)
-    lesser, fuller = rolls.issue_course_certificates(**course.how(5))
+    lesser, fuller = attendance.issue_course_certificates(**course.how(5))
     merge_people(keep=people[0], other=people[1], by=world.worker, now=at(5, 10))
     assert list(Proof.objects.filter(person=people[0])) == [fuller]
-    assert rolls.issue_course_certificates(**course.how(5, 11)) == [fuller]
+    assert attendance.issue_course_certificates(**course.how(5, 11)) == [fuller]
     answers = [Client().get("/hours/proof/", {"number": one.number}).text for one in (lesser, fuller)]
     assert ["已经作废" in answers[0], "是真的" in answers[1]] == [True, True]
     unmerge_people(merge=Merge.objects.get(), by=world.worker, now=at(5, 12))

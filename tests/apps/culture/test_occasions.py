@@ -5,20 +5,21 @@ from __future__ import annotations
 import pytest
 from django.http import Http404
 
-from mulin.apps.culture.actions import dates, planning, rolls, signing
+from mulin.apps.culture.actions import attendance, dates, planning, sign_ups
 from mulin.apps.culture.actions.planning import ActivityDescription, OccasionPlan
 from mulin.apps.culture.models import Occasion, Presence
 from mulin.apps.culture.queries import calendar
 from mulin.apps.timebank.actions import claims
 from mulin.apps.timebank.models import Help
-from mulin.core import news
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.models import Office
 from mulin.core.meetings import actions as meetings
 from mulin.core.notifications.models import Notification
-from mulin.core.people import proofs
+from mulin.core.people import certificates
 from mulin.core.places import bookings
-from mulin.core.records import checks, figures, owed
+from mulin.core.publications import news
+from mulin.core.records import checks, figures
+from mulin.core.records import tasks as records_tasks
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from tests.apps.culture.classes import Class, at, card, neighbours, room
@@ -32,7 +33,11 @@ def world(db):
 
 
 def tasks(viewer, now):
-    return [task.kind.name for task in owed.list_open_tasks(viewer, now=now) if task.kind.name.startswith("culture.")]
+    return [
+        task.kind.name
+        for task in records_tasks.list_open_tasks(viewer, now=now)
+        if task.kind.name.startswith("culture.")
+    ]
 
 
 def test_whoever_made_the_tea_finds_two_hours_on_her_card(world):
@@ -40,7 +45,7 @@ def test_whoever_made_the_tea_finds_two_hours_on_her_card(world):
     course = Class(world.gh, by=world.worker, helpers=1, leader=teacher)
     assert tasks(world.worker, at(1)) == ["culture.helpers"]
     course.sign(pupil)
-    signing.sign_up_helpers(order=1, people=[world.li], **course.how(by=card(world.li)))
+    sign_ups.sign_up_helpers(order=1, people=[world.li], **course.how(by=card(world.li)))
     assert tasks(world.worker, at(3, 12)) == ["culture.roll"]
     assert course.roll([pupil, world.li, stranger, stranger, "路过的人"], guests=2, signed=True).came == 6
     assert claims.approve_help(row=Help.objects.get(), by=world.colleague, now=at(4)).state == "credited"
@@ -59,24 +64,24 @@ def test_whoever_made_the_tea_finds_two_hours_on_her_card(world):
 
 def test_nobody_vouches_for_her_own_hours_or_her_own_roll(world):
     course = Class(world.gh, by=world.worker, helpers=1, leader=world.li)
-    signing.sign_up_helpers(order=1, people=[world.li], **course.how())
+    sign_ups.sign_up_helpers(order=1, people=[world.li], **course.how())
     course.roll([world.li], signed=True)
     for by in (world.worker, card(world.li)):
         with pytest.raises(Refusal, match="以外的人"):
-            rolls.confirm_helper_shifts(order=1, **course.how(4, by=by))
+            attendance.confirm_helper_shifts(order=1, **course.how(4, by=by))
     assert (Help.objects.count(), tasks(world.worker, at(4)), tasks(world.colleague, at(4))) == (
         0,
         [],
         ["culture.hours"],
     )
     for _press in range(2):
-        rolls.confirm_helper_shifts(order=1, **course.how(4, by=world.colleague))
+        attendance.confirm_helper_shifts(order=1, **course.how(4, by=world.colleague))
     assert Help.objects.count() == 1
 
 
 def test_a_cancelled_day_earns_no_hours_and_a_day_with_a_roll_is_not_cancelled(world):
     course = Class(world.gh, dates=2, helpers=1)
-    signing.sign_up_helpers(order=1, people=[world.li], **course.how())
+    sign_ups.sign_up_helpers(order=1, people=[world.li], **course.how())
     dates.cancel_occasion(order=1, why="停电", **course.how(1))
     assert "不办了" in Notification.objects.get(person=world.li).text
     with pytest.raises(Refusal, match="不能记帮忙的时间"):
@@ -90,7 +95,7 @@ def test_moving_one_date_touches_no_other_tells_everybody_and_frees_a_helper_who
     course, other = Class(world.gh, dates=2, helpers=1), Class(world.gh, day=5, kind="shift", helpers=1)
     course.sign(world.wang)
     for one in (course, other):
-        signing.sign_up_helpers(order=1, people=[world.li], **one.how())
+        sign_ups.sign_up_helpers(order=1, people=[world.li], **one.how())
     second = list(Occasion.objects.filter(activity=course.row, order=2).values())
     dates.move_occasion(
         order=1, to=OccasionPlan(at(8, 10), at(8, 12), spot="三楼", helpers=1), why="老师有事", **course.how(1)
@@ -99,7 +104,7 @@ def test_moving_one_date_touches_no_other_tells_everybody_and_frees_a_helper_who
     assert "上午10点到中午12点，三楼。老师有事" in Notification.objects.get(person=world.wang).text
     assert "另有安排" in Notification.objects.get(person=world.li).text
     with pytest.raises(Refusal, match=r"李志强.*已经约好去帮忙"):
-        signing.sign_up_helpers(order=1, people=[world.li], **course.how(1))
+        sign_ups.sign_up_helpers(order=1, people=[world.li], **course.how(1))
 
 
 def test_a_room_that_is_taken_says_who_has_it_and_what_is_free(world):
@@ -121,9 +126,9 @@ def test_rain_moves_or_cancels_a_whole_day_of_a_festival_with_its_parts(world):
     ground, hall = room("小游园", None), room("礼堂", 50)
     festival = Class(world.gh, kind="festival", dates=2, room=ground)
     stalls = [Class(world.gh, kind="stall", dates=2, helpers=1, room=ground, parent=festival.row) for _ in range(2)]
-    signing.sign_up_helpers(order=1, people=[world.li], **stalls[0].how())
+    sign_ups.sign_up_helpers(order=1, people=[world.li], **stalls[0].how())
     with pytest.raises(Refusal, match="不能约两次"):
-        signing.sign_up_helpers(order=1, people=[world.li], **stalls[1].how())
+        sign_ups.sign_up_helpers(order=1, people=[world.li], **stalls[1].how())
     dates.move_or_cancel_day(day=to_local_date(at(3)), room=hall, why="下雨", **festival.how(2))
     dates.move_or_cancel_day(day=to_local_date(at(4)), why="还下雨", **festival.how(2))
     assert set(Occasion.objects.values_list("order", "room", "cancelled")) == {
@@ -169,13 +174,13 @@ def test_a_certificate_is_counted_from_presence_and_follows_a_correction(world):
     course = Class(world.gh, dates=2)
     course.roll([world.wang, world.li])
     with pytest.raises(Refusal, match="还有课没上"):
-        rolls.issue_course_certificates(**course.how(4))
+        attendance.issue_course_certificates(**course.how(4))
     course.roll([world.wang], order=2)
-    hers, his = rolls.issue_course_certificates(**course.how(5))
+    hers, his = attendance.issue_course_certificates(**course.how(5))
     assert [(one.times, one.minutes) for one in (hers, his)] == [(2, 240), (1, 120)]
-    assert rolls.issue_course_certificates(person=world.wang, **course.how(6, by=card(world.wang))) == [hers]
+    assert attendance.issue_course_certificates(person=world.wang, **course.how(6, by=card(world.wang))) == [hers]
     course.roll([world.li], order=2)
-    assert proofs.recount_certificate_minutes(hers) == 120
+    assert certificates.recount_certificate_minutes(hers) == 120
 
 
 def test_hopes_stay_once_people_were_counted_and_verify_sees_a_roll_changed(db):

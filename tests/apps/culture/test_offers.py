@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import pytest
 
-from mulin.apps.culture.actions import closing, dates, places, planning, signing
+from mulin.apps.culture.actions import dates, lottery, planning, sign_up_deadline, sign_ups
 from mulin.apps.culture.actions.planning import ActivityDescription, OccasionPlan, PlaceSettings
 from mulin.apps.culture.models import Activity, SignUp
 from mulin.core.gate import SYSTEM
 from mulin.core.notifications.models import Notification
-from mulin.core.records import checks, owed
+from mulin.core.records import checks, tasks
 from mulin.core.refusals import Refusal
 from mulin.project.tick import run_minute_tick
 from tests.apps.culture.classes import neighbours
@@ -31,8 +31,8 @@ class Outing:
             by=SYSTEM,
             now=moment("2027-02-25 09:00"),
         ).number
-        self.codes = [signing.sign_up_party(party=self.people[:1], **self.at("2027-02-26 09:00"))]
-        self.codes += [signing.sign_up_party(party=[one], **self.at("2027-03-02 09:00")) for one in self.people[1:3]]
+        self.codes = [sign_ups.sign_up_party(party=self.people[:1], **self.at("2027-02-26 09:00"))]
+        self.codes += [sign_ups.sign_up_party(party=[one], **self.at("2027-03-02 09:00")) for one in self.people[1:3]]
 
     @staticmethod
     def when(day: str) -> OccasionPlan:
@@ -42,7 +42,7 @@ class Outing:
         return {"number": self.number, "by": self.world.worker, "now": moment(when)}
 
     def free(self, when: str) -> Outing:
-        signing.cancel_sign_up(code=self.codes[0], **self.at(when))
+        sign_ups.cancel_sign_up(code=self.codes[0], **self.at(when))
         return self
 
     def states(self, when: str) -> list[str]:
@@ -50,7 +50,7 @@ class Outing:
         return [SignUp.objects.filter(code=code).earliest("pk").state for code in self.codes[1:]]
 
     def tasks(self, when: str) -> list[str]:
-        return [task.text for task in owed.list_open_tasks(self.world.worker, now=moment(when), only="culture.offer")]
+        return [task.text for task in tasks.list_open_tasks(self.world.worker, now=moment(when), only="culture.offer")]
 
 
 def test_her_time_begins_when_she_is_rung_and_skips_the_weekend(world):
@@ -65,7 +65,7 @@ def test_her_time_begins_when_she_is_rung_and_skips_the_weekend(world):
     assert outing.tasks("2027-03-12 09:30") == []
     assert outing.states("2027-03-15 16:59") == ["offered", "waiting"]
     with pytest.raises(Refusal, match="时间过了"):
-        signing.accept_offered_place(code=outing.codes[1], **outing.at("2027-03-15 17:00"))
+        sign_ups.accept_offered_place(code=outing.codes[1], **outing.at("2027-03-15 17:00"))
     assert outing.states("2027-03-15 17:00") == ["lapsed", "offered"]
     assert "3月16日（星期二）下午5点" in waiting_for(following, moment("2027-03-15 17:00"))[0]
 
@@ -75,7 +75,7 @@ def test_an_offer_ends_when_the_bus_goes_and_who_never_heard_has_not_lapsed(worl
     assert "3月10日（星期三）上午8点以前" in waiting_for(outing.people[1], moment("2027-03-09 18:05"))[0]
     assert waiting_for(outing.people[1], moment("2027-03-10 08:00")) == []
     with pytest.raises(Refusal, match="已经开始、办完或者取消"):
-        signing.accept_offered_place(code=outing.codes[1], **outing.at("2027-03-10 08:00"))
+        sign_ups.accept_offered_place(code=outing.codes[1], **outing.at("2027-03-10 08:00"))
     assert outing.states("2027-03-10 08:00") == ["waiting", "waiting"]
 
 
@@ -90,7 +90,7 @@ def test_a_cancelled_outing_takes_no_yes_and_she_has_her_turn_when_it_is_on_agai
     ring(outing.people[1], moment("2027-03-08 09:00"))
     dates.cancel_occasion(order=1, why="下雨", **outing.at("2027-03-08 10:00"))
     with pytest.raises(Refusal, match="取消了"):
-        signing.accept_offered_place(code=outing.codes[1], **outing.at("2027-03-08 10:00"))
+        sign_ups.accept_offered_place(code=outing.codes[1], **outing.at("2027-03-08 10:00"))
     assert outing.states("2027-03-08 10:01") == ["waiting", "waiting"]
     dates.move_occasion(order=1, to=outing.when("2027-03-26"), why="天晴了", **outing.at("2027-03-15 10:00"))
     assert outing.states("2027-03-15 10:01") == ["offered", "waiting"]
@@ -116,13 +116,13 @@ def test_empty_kept_places_go_to_those_who_wait_on_the_last_working_day(world):
     assert outing.states("2027-03-12 11:59") == ["waiting", "waiting"]
     assert outing.states("2027-03-12 12:00") == ["offered", "offered"]
     assert Activity.objects.get().kept == 1
-    signing.sign_up_party(party=[world.wang], kept=True, **outing.at("2027-03-12 13:00"))
+    sign_ups.sign_up_party(party=[world.wang], kept=True, **outing.at("2027-03-12 13:00"))
     assert not list(checks.run_integrity_checks())
 
 
 def test_a_place_kept_at_the_last_moment_stays_for_whom_it_is_meant(world):
     outing = Outing(world, "2027-03-15")
-    places.change_place_counts(places=2, kept=1, **outing.at("2027-03-13 09:00"))
+    lottery.change_place_counts(places=2, kept=1, **outing.at("2027-03-13 09:00"))
     assert outing.states("2027-03-13 10:59") == ["waiting", "waiting"]
     assert outing.states("2027-03-13 11:00") == ["offered", "waiting"]
 
@@ -139,7 +139,7 @@ def course(world):
         now=moment("2027-03-01 09:00"),
     )
     how = {"number": made.number, "by": world.worker, "now": moment("2027-03-01 14:00")}
-    signing.sign_up_party(party=[world.wang], **how)
+    sign_ups.sign_up_party(party=[world.wang], **how)
     return how
 
 
@@ -158,12 +158,12 @@ def test_signing_up_ends_earlier_when_the_first_date_is_brought_forward(course, 
 def test_a_worker_changes_the_end_of_signing_up_until_the_list_is_closed(world, course):
     for typed, why in (("2027-04-20 07:00", "前一天截止"), ("2027-03-01 14:30", "不到一小时")):
         with pytest.raises(Refusal, match=why):
-            closing.change_sign_up_deadline(closes_at=moment(typed), **course)
-    closing.change_sign_up_deadline(closes_at=moment("2027-03-10 12:00"), **course)
+            sign_up_deadline.change_sign_up_deadline(closes_at=moment(typed), **course)
+    sign_up_deadline.change_sign_up_deadline(closes_at=moment("2027-03-10 12:00"), **course)
     assert waiting_for(world.wang, course["now"]) == [
         "“剪纸”：报名改到3月10日（星期三）下午12点截止，第二天早上出结果。"
     ]
     with pytest.raises(Refusal, match="已经截止"):
-        closing.change_sign_up_deadline(
+        sign_up_deadline.change_sign_up_deadline(
             closes_at=moment("2027-03-20 12:00"), **course | {"now": moment("2027-03-10 12:00")}
         )

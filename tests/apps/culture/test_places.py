@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 from django.http import Http404
 
-from mulin.apps.culture.actions import places, signing
+from mulin.apps.culture.actions import lottery, sign_ups
 from mulin.apps.culture.models import Activity, SignUp
-from mulin.apps.culture.queries import lists
+from mulin.apps.culture.queries import sign_up_lists
 from mulin.core.gate import SYSTEM
 from mulin.core.notifications.models import Notification
 from mulin.core.people import merging, personal_data
@@ -38,13 +38,13 @@ def found():
 def test_27_want_20_places_and_the_tick_draws_them_overnight(world, people):
     course = Class(world.gh, by=world.worker, seats=20)
     course.sign(*people[:26])
-    signing.sign_up_party(party=[people[26]], **course.how(by=card(people[26])))
+    sign_ups.sign_up_party(party=[people[26]], **course.how(by=card(people[26])))
     run_minute_tick(at(1, 17))
     assert (course.row.stage, len(course.standing("entered"))) == ("closed", 27)
-    late = signing.sign_up_party(party=[world.wang], **course.how(1, 18))
+    late = sign_ups.sign_up_party(party=[world.wang], **course.how(1, 18))
     run_minute_tick(at(2, 0.1))
     assert (len(course.standing("in")), SignUp.objects.filter(lost=True).count()) == (20, 7)
-    assert lists.find_parties_for_viewer(course.row, world.worker, late)[0].head.state == "waiting"
+    assert sign_up_lists.find_parties_for_viewer(course.row, world.worker, late)[0].head.state == "waiting"
     assert [Notification.objects.filter(text__contains=word).count() for word in ("抽中了", "没有抽中")] == [20, 7]
     assert not [one for one in people if Entry.objects.filter(payload__regex=f"{one.name}|{one.uuid}").exists()]
     assert not found()
@@ -54,7 +54,7 @@ def test_if_all_fit_all_are_in_and_a_latecomer_takes_what_is_left(world, people)
     course = Class(world.gh, seats=3)
     course.sign(*people[:2])
     for person in people[2:4]:  # the tick has not come yet
-        signing.sign_up_party(party=[person], **course.how(1, 18))
+        sign_ups.sign_up_party(party=[person], **course.how(1, 18))
     assert [one.person for one in course.standing("in")] == people[:3]
     assert [(one.person, one.lost) for one in course.standing("waiting")] == [(people[3], False)]
     assert not found()
@@ -75,7 +75,7 @@ def test_each_loss_adds_a_slip_and_staying_away_without_a_word_ends_them(world, 
     course.sign(first, second)
     course.draw().roll([world.li], excused=[course.row.sign_ups.get(person=first)])
     assert losses[second] > 1
-    assert [lists.count_lost_draws([one.pk])[one.pk] for one in (first, second)] == [losses[first], 0]
+    assert [sign_up_lists.count_lost_draws([one.pk])[one.pk] for one in (first, second)] == [losses[first], 0]
 
 
 def test_a_place_given_back_goes_to_the_next_that_fits_who_has_a_day(world, people):
@@ -83,22 +83,22 @@ def test_a_place_given_back_goes_to_the_next_that_fits_who_has_a_day(world, peop
     gone, _stays = course.sign(people[0], people[1])
     course.draw()
     party, slow, quick = (
-        signing.sign_up_party(party=some, **course.how(2)) for some in (people[2:4], [people[4]], [people[5]])
+        sign_ups.sign_up_party(party=some, **course.how(2)) for some in (people[2:4], [people[4]], [people[5]])
     )
     with pytest.raises(Http404):
-        signing.cancel_sign_up(code=gone, **course.how(2, by=card(people[5])))
-    signing.cancel_sign_up(code=gone, **course.how(2, 10, card(people[0])))
+        sign_ups.cancel_sign_up(code=gone, **course.how(2, by=card(people[5])))
+    sign_ups.cancel_sign_up(code=gone, **course.how(2, 10, card(people[0])))
     assert [one.code for one in course.standing("offered")] == [slow]
     with pytest.raises(Refusal, match="还没有轮到"):
-        signing.accept_offered_place(code=party, **course.how(2, 11))
+        sign_ups.accept_offered_place(code=party, **course.how(2, 11))
     Notification.objects.update(way="sms")  # written news counts weekends too
     ring_everybody(at(2, 10))
-    places.advance_due_lotteries(now=at(3, 9.9))
+    lottery.advance_due_lotteries(now=at(3, 9.9))
     assert [one.code for one in course.standing("offered")] == [slow]
-    places.advance_due_lotteries(now=at(3, 10))
+    lottery.advance_due_lotteries(now=at(3, 10))
     with pytest.raises(Refusal, match="时间过了"):
-        signing.accept_offered_place(code=slow, **course.how(3, 11))
-    signing.accept_offered_place(code=quick, **course.how(3, 11, card(people[5])))
+        sign_ups.accept_offered_place(code=slow, **course.how(3, 11))
+    sign_ups.accept_offered_place(code=quick, **course.how(3, 11, card(people[5])))
     assert [one.person for one in course.standing("in")] == [people[1], people[5]]
     assert not Notification.objects.filter(text__contains="轮到您了", done_at=None).exists()
     assert not found()
@@ -108,16 +108,16 @@ def test_kept_places_are_not_drawn_and_open_ones_only_become_more(world, people)
     course = Class(world.gh, by=world.worker, seats=4, kept=2)
     course.sign(*people[:5])
     with pytest.raises(Http404):
-        signing.sign_up_party(party=[world.wang], kept=True, **course.how(by=card(world.wang)))
-    signing.sign_up_party(party=[world.wang], kept=True, **course.how())
+        sign_ups.sign_up_party(party=[world.wang], kept=True, **course.how(by=card(world.wang)))
+    sign_ups.sign_up_party(party=[world.wang], kept=True, **course.how())
     assert len(course.draw().standing("in")) == 3
     with pytest.raises(Refusal, match="只能加，不能减"):
-        places.change_place_counts(places=4, kept=3, **course.how(2))
+        lottery.change_place_counts(places=4, kept=3, **course.how(2))
     turn = course.standing("waiting")[0]
-    places.change_place_counts(places=4, kept=1, **course.how(2))
+    lottery.change_place_counts(places=4, kept=1, **course.how(2))
     assert course.standing("offered") == [turn]
     with pytest.raises(Refusal, match="只剩 0 个"):
-        signing.sign_up_party(party=[world.li], kept=True, **course.how(2))
+        sign_ups.sign_up_party(party=[world.li], kept=True, **course.how(2))
     assert not found()
 
 
@@ -135,10 +135,10 @@ def test_twice_on_a_list_and_a_party_too_large_are_refused(world, people):
     ):
         with pytest.raises(Refusal, match=why):
             course.sign(party)
-    signing.sign_up_party(party=[world.li, "小宝"], namesake=True, **course.how())
+    sign_ups.sign_up_party(party=[world.li, "小宝"], namesake=True, **course.how())
     for stranger in (world.stranger, card(people[1])):
         with pytest.raises(Http404):
-            signing.sign_up_party(party=[people[0]], **course.how(by=stranger))
+            sign_ups.sign_up_party(party=[people[0]], **course.how(by=stranger))
     assert SignUp.objects.count() == 4
 
 
@@ -165,7 +165,7 @@ def test_an_erased_or_merged_winner_frees_her_place_and_the_list_still_checks(wo
     waiting = course.standing("waiting")
     personal_data.find_personal_data_store("activities").erase(first, SYSTEM, at(2, 9))
     merging.apply_merge_rules(merging.MergeContext(second, third, SYSTEM, at(2, 10)))
-    places.advance_due_lotteries(now=at(2, 10))
+    lottery.advance_due_lotteries(now=at(2, 10))
     assert course.standing("offered") == waiting[:2]
     assert not SignUp.objects.filter(person__in=[first, third]).exists()
     assert not found()
@@ -175,6 +175,6 @@ def test_a_teacher_keeps_no_place_for_herself_and_takes_nobody_off_unheard(world
     course = Class(world.gh, seats=4, kept=2, leader=world.li)
     teacher, (code,) = course.how(by=card(world.li)), course.sign(world.wang)
     with pytest.raises(Refusal, match="不能给自己"):
-        signing.sign_up_party(party=[world.li], kept=True, **teacher)
-    signing.cancel_sign_up(code=code, **teacher)
+        sign_ups.sign_up_party(party=[world.li], kept=True, **teacher)
+    sign_ups.cancel_sign_up(code=code, **teacher)
     assert f"报名号{code}退掉了" in Notification.objects.get(person=world.wang).text

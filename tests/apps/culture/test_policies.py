@@ -1,7 +1,7 @@
 """Who runs activities and associations, who sees names, and who reads lessons."""
 
 from mulin.apps.culture.models import Activity, Association, Lesson, Occasion, Presence, SignUp
-from mulin.apps.culture.queries import lists
+from mulin.apps.culture.queries import sign_up_lists
 from mulin.core.groups.models import Group
 from tests.access.tables import access_table
 from tests.access.town import HOUR, NOW, TODAY
@@ -89,7 +89,7 @@ def test_presence(town):
         has a place     resident
         gave it back    NOBODY
     """,
-    hers=lambda viewer: lists.list_own_upcoming_sign_ups(viewer, NOW) if viewer.person else [],
+    hers=lambda viewer: sign_up_lists.list_own_upcoming_sign_ups(viewer, NOW) if viewer.person else [],
 )
 def test_own_list_of_sign_ups(town):
     activity = make_occasion(town, town.make(Activity, group=town.club)).activity

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from datetime import date
 
-from mulin.apps.culture.rules import filing
+from mulin.apps.culture.rules import associations
 from tests.figures import refusal_of
 
-TERMS = filing.FilingRequirements(date(2027, 1, 1), 10, 500_00, ("章程", "名单", "照片"), "区里的办法")
+TERMS = associations.FilingRequirements(date(2027, 1, 1), 10, 500_00, ("章程", "名单", "照片"), "区里的办法")
 WAYS = {
     "nothing": "",
     "idea": "begun",
@@ -19,7 +19,7 @@ WAYS = {
 
 
 def fold(steps: str) -> str:
-    return filing.fold_association_state(f"association_{step}" for step in steps.split())
+    return associations.fold_association_state(f"association_{step}" for step in steps.split())
 
 
 def test_which_step_may_follow_which_state() -> None:
@@ -50,13 +50,15 @@ def test_it_wakes_as_what_it_was_and_other_entries_change_nothing() -> None:
 
 
 def test_the_usual_terms() -> None:
-    usual = {step: (terms.members, terms.fen, len(terms.papers)) for step, terms in filing.DEFAULT_REQUIREMENTS.items()}
+    usual = {
+        step: (terms.members, terms.fen, len(terms.papers)) for step, terms in associations.DEFAULT_REQUIREMENTS.items()
+    }
     assert usual == {"filed": (10, 0, 5), "registered": (50, 3_000_000, 6)}
 
 
 def test_terms_are_met_at_their_figures_and_all_that_lacks_is_named() -> None:
     def lacks(members: int, fen: int, papers: tuple[str, ...] = TERMS.papers) -> str:
-        return refusal_of(filing.require_filing_requirements_met, TERMS, members=members, fen=fen, papers=papers)
+        return refusal_of(associations.require_filing_requirements_met, TERMS, members=members, fen=fen, papers=papers)
 
     assert lacks(10, 500_00) == lacks(11, 500_01) == ""
     assert lacks(9, 500_00) == "成员要有 10 人，名单上现在是 9 人。 依据：区里的办法。"
@@ -66,21 +68,21 @@ def test_terms_are_met_at_their_figures_and_all_that_lacks_is_named() -> None:
 
 def test_committees_and_businesses_are_no_associations() -> None:
     for name in ("桂花合唱团", "居委会之友", "店小二剧社"):
-        assert refusal_of(filing.require_resident_founders, "neighbours", name) == ""
+        assert refusal_of(associations.require_resident_founders, "neighbours", name) == ""
     for name in ("桂花居委会", "李村村民委员会", "便民超市 ", "老王理发店（东门）"):
-        assert "不算社团" in refusal_of(filing.require_resident_founders, "neighbours", name)
+        assert "不算社团" in refusal_of(associations.require_resident_founders, "neighbours", name)
     for founders in ("committee", "owners", "business"):
-        assert "不算社团" in refusal_of(filing.require_resident_founders, founders, "桂花合唱团")
+        assert "不算社团" in refusal_of(associations.require_resident_founders, founders, "桂花合唱团")
 
 
 def test_the_check_sign_of_a_credit_code() -> None:
     signs = {"91350100M000100Y4": "3", "0" * 17: "0", "1" + "0" * 16: "Y", "50000000000000000": "T"}
-    assert {first: filing.compute_credit_check_character(first) for first in signs} == signs
+    assert {first: associations.compute_credit_check_character(first) for first in signs} == signs
 
 
 def test_a_credit_code_has_18_signs_a_right_check_sign_and_begins_with_five() -> None:
-    assert filing.parse_credit_code(" ５0000000-00000000 0t") == "50000000000000000T"
+    assert associations.parse_credit_code(" ５0000000-00000000 0t") == "50000000000000000T"
     for text in ("5000000000000000T", "500000000000000000T", "5O000000000000000T"):
-        assert refusal_of(filing.parse_credit_code, text).startswith("统一社会信用代码是 18 位")
-    assert refusal_of(filing.parse_credit_code, "50000000000000000U").startswith("这个代码抄错了一位")
-    assert refusal_of(filing.parse_credit_code, "91350100M000100Y43").startswith("这不是民政部门发的代码")
+        assert refusal_of(associations.parse_credit_code, text).startswith("统一社会信用代码是 18 位")
+    assert refusal_of(associations.parse_credit_code, "50000000000000000U").startswith("这个代码抄错了一位")
+    assert refusal_of(associations.parse_credit_code, "91350100M000100Y43").startswith("这不是民政部门发的代码")

@@ -8,7 +8,7 @@ import pytest
 import time_machine
 from django.utils import timezone
 
-from mulin.apps.culture.actions import places
+from mulin.apps.culture.actions import lottery
 from mulin.apps.culture.models import Association, SignUp
 from mulin.core.access.models import Look
 from tests.apps.culture.classes import Class, at, neighbours
@@ -74,7 +74,7 @@ def test_a_session_that_is_over_leads_straight_to_its_roll(world):
     course = Class(world.gh)
     course.sign(world.wang)
     with time_machine.travel(at(30)):
-        places.advance_due_lotteries(now=timezone.now())
+        lottery.advance_due_lotteries(now=timezone.now())
         worker = signed_in("gh-worker", "worker", world.gh)
         assert read_rows(worker.get("/desk/activities/").text) == []
         assert read_rows(worker.get("/desk/activities/?over=1&kind=course").text)[0][1] == "已结束"

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from mulin.apps.culture import distances
-from mulin.apps.culture.actions import dates, planning, rolls
+from mulin.apps.culture.actions import attendance, dates, planning
 from mulin.apps.culture.actions.planning import ActivityDescription, PlaceSettings
 from mulin.apps.culture.models import Presence, SignUp
 from mulin.apps.culture.queries import activities, calendar
-from mulin.apps.culture.queries.rolls import list_attended_activities, list_expected_sign_ups
-from mulin.core import news
+from mulin.apps.culture.queries.attendance import list_attended_activities, list_expected_sign_ups
 from mulin.core.gate import SYSTEM
-from mulin.core.records import definitions, figures, money, retention
+from mulin.core.publications import news
+from mulin.core.records import figures, indicator_definitions, money, retention
 from tests.apps.culture.fixed_dates import NOW, announce, on, record, when
 from tests.figures import day, moment
 from tests.world import World
@@ -51,9 +51,11 @@ def test_a_certificate_sums_the_dates_she_came_to_as_a_learner(world: World) -> 
     lengths = {"2027-03-10 06:00": 90, "2027-03-17 06:00": 45, "2027-03-24 06:00": 60, "2027-03-31 06:00": 30}
     course = announce(world, *(when(starts, minutes) for starts, minutes in lengths.items()))
     for order in (4, 3, 2, 1):
-        rolls.record_attendance(order=order, came=[] if order == 3 else [world.wang], **on(course, "2027-04-01 09:00"))
+        attendance.record_attendance(
+            order=order, came=[] if order == 3 else [world.wang], **on(course, "2027-04-01 09:00")
+        )
     Presence.objects.filter(occasion__order=4).update(helped=True)
-    (proof,) = rolls.issue_course_certificates(**on(course, "2027-04-01 09:00"))
+    (proof,) = attendance.issue_course_certificates(**on(course, "2027-04-01 09:00"))
     assert (proof.times, proof.minutes, proof.first_on, proof.last_on) == (2, 135, day("2027-03-10"), day("2027-03-17"))
     assert list_attended_activities(world.wang, moment("2027-01-01"), moment("2028-01-01")) == [(course, 2, 135)]
 
@@ -94,7 +96,9 @@ def test_who_counts_as_having_got_a_place(world: World) -> None:
     for state, lost in [*((state, False) for state in SignUp.State.values), ("gone", True)]:
         SignUp.objects.all().delete()
         SignUp.objects.create(activity=course, name="某", state=state, lost=lost, signed_at=moment(NOW))
-        (case,) = distances._list_place_request_outcomes(definitions.MonthRange(day("2027-03-01"), day("2027-03-31")))
+        (case,) = distances._list_place_request_outcomes(
+            indicator_definitions.MonthRange(day("2027-03-01"), day("2027-03-31"))
+        )
         counted[f"{state} after losing" if lost else state] = case.good
     assert counted == {
         "entered": None,
@@ -164,7 +168,7 @@ def test_names_go_five_years_after_the_last_date_and_the_sums_stay(world: World)
         announce(world, "2027-03-10 09:00", "2028-03-10 09:00", leader=world.li),
         retention.find_retention_category("culture.names"),
     )
-    rolls.record_attendance(order=1, came=[world.wang, "路过的人"], **on(course, "2027-03-10 12:00"))
+    attendance.record_attendance(order=1, came=[world.wang, "路过的人"], **on(course, "2027-03-10 12:00"))
     times = ("2033-03-10 11:00", "2033-03-10 11:01", "2033-03-10 11:02")
     assert [retention.delete_expired_batch(kept, now=moment(now)) for now in times] == [0, 1, 0]
     assert list(Presence.objects.values_list("person", "name")) == [(None, "")] * 2

@@ -6,20 +6,25 @@ from django.utils import timezone
 
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
-from mulin.core.notifications import direct
+from mulin.core.notifications import direct_recipients
 from mulin.core.notifications.models import Notification
 from mulin.core.people.models import Person
-from mulin.core.records import checks, owed
+from mulin.core.records import checks
+from mulin.core.records import tasks as records_tasks
 from mulin.core.records.checks import Finding
 
 
 def told(who: Person | Group, word: str = "") -> list[str]:
-    hers = {"person": who} if isinstance(who, Person) else {"number": direct.build_unit_addressee(who, "").number}
+    hers = (
+        {"person": who}
+        if isinstance(who, Person)
+        else {"number": direct_recipients.build_unit_addressee(who, "").number}
+    )
     return list(Notification.objects.filter(text__contains=word, **hers).order_by("pk").values_list("text", flat=True))
 
 
-def tasks(viewer: Viewer) -> dict[str, owed.Task]:
-    return {task.kind.name: task for task in owed.list_open_tasks(viewer, now=timezone.now())}
+def tasks(viewer: Viewer) -> dict[str, records_tasks.Task]:
+    return {task.kind.name: task for task in records_tasks.list_open_tasks(viewer, now=timezone.now())}
 
 
 def findings() -> list[Finding]:

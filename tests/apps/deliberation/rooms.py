@@ -7,7 +7,7 @@ from datetime import UTC, date, datetime, timedelta
 from typing import Any
 from uuid import UUID
 
-from mulin.apps.deliberation.rules import counting, room
+from mulin.apps.deliberation.rules import room, vote_counts
 from mulin.apps.deliberation.rules.state import Motion, Room
 from mulin.core.meetings.rules import AgendaItemState, ChannelCount, MeetingPhase, MeetingState, Procedure, Seat, Share
 from mulin.core.records.writing import EntryData
@@ -95,6 +95,6 @@ class Rules:
     def count(self, motion: str, *counts: ChannelCount, at: float = 10, **wrong: Any) -> Motion:
         moment = OPENED + timedelta(minutes=at)
         item = self.room.motions[motion].item
-        fact = counting.serialize_vote_figures(counting.compute_vote(self.meeting, item, moment, counts)) | wrong
-        self.say("counted", at, motion=motion, counts=[counting.serialize_count(one) for one in counts], **fact)
+        fact = vote_counts.serialize_vote_figures(vote_counts.compute_vote(self.meeting, item, moment, counts)) | wrong
+        self.say("counted", at, motion=motion, counts=[vote_counts.serialize_count(one) for one in counts], **fact)
         return self.room.motions[motion]

@@ -12,7 +12,7 @@ from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.groups.actions import appoint_to_office
 from mulin.core.groups.models import Group
 from mulin.core.meetings import actions as meetings
-from mulin.core.meetings.actions.inviting import NewRollLine
+from mulin.core.meetings.actions.invitations import NewRollLine
 from mulin.core.meetings.rules import ChannelCount
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place

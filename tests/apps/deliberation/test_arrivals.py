@@ -6,8 +6,8 @@ from datetime import datetime
 
 import pytest
 
-from mulin.apps.deliberation.rules.arrivals import parse_sign_in_sheet, resolve_meeting_time
-from mulin.core.typed import ZONE
+from mulin.apps.deliberation.rules.sign_in_sheet import parse_sign_in_sheet, resolve_meeting_time
+from mulin.core.parsing import ZONE
 
 BEGINS = datetime(2026, 11, 3, 19, tzinfo=ZONE)
 

@@ -10,7 +10,7 @@ from django.utils import timezone
 
 from mulin.apps.deliberation import actions
 from mulin.apps.deliberation.models import Appraisal, Duty
-from mulin.apps.voice.actions import answering, judging
+from mulin.apps.voice.actions import evaluations, unit_actions
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.models import Commitment, Evaluation, Matter
 from mulin.core.access.capabilities import ROLES
@@ -38,7 +38,7 @@ def staff(name: str) -> Viewer:
 
 def deliver(story: Story, by: Viewer) -> None:
     owed = Commitment.objects.get(delivered_at=None, dropped_at=None).uuid
-    answering.deliver_commitment(
+    unit_actions.deliver_commitment(
         number=story.matter, commitment=owed, text="划了", photos=[Photo(world.photo())], by=by, now=timezone.now()
     )
 
@@ -55,25 +55,29 @@ def appraisal(story: Story) -> dict[str, Any]:
 def test_who_wrote_done_does_not_enter_the_judgement(story: Story) -> None:
     deliver(story, staff("gh-worker"))
     with pytest.raises(Refusal, match="是您替单位记的"):
-        judging.record_evaluation(voice=story.matter, how="phone", by=staff("gh-worker"), now=timezone.now(), **SOLVED)
-    judging.record_evaluation(voice=story.matter, how="phone", by=staff("gh-colleague"), now=timezone.now(), **SOLVED)
+        evaluations.record_evaluation(
+            voice=story.matter, how="phone", by=staff("gh-worker"), now=timezone.now(), **SOLVED
+        )
+    evaluations.record_evaluation(
+        voice=story.matter, how="phone", by=staff("gh-colleague"), now=timezone.now(), **SOLVED
+    )
     assert Matter.objects.get().outcome == "solved"
 
 
 def test_who_wrote_accepted_does_not_enter_the_judgement(story: Story) -> None:
     now, unit = timezone.now(), Viewer(ref="login:unit", groups=frozenset({str(story.unit.uuid)}))
     deliver(story, unit)
-    judging.record_evaluation(
+    evaluations.record_evaluation(
         voice=story.matter, how="phone", by=staff("callback"), now=now, **(SOLVED | {"solved": False})
     )
     assert "已提级办理的事项" in signed_in("unit-gh-property", None, story.place).get("/unit/").content.decode()
-    answering.accept_matter(number=story.matter, by=staff("gh-worker"), now=now)
-    answering.make_commitment(
+    unit_actions.accept_matter(number=story.matter, by=staff("gh-worker"), now=now)
+    unit_actions.make_commitment(
         number=story.matter, what="重划", due=to_local_date(now), by=staff("gh-colleague"), now=now
     )
     deliver(story, staff("gh-colleague"))
     with pytest.raises(Refusal, match="是您替单位记的"):
-        judging.record_evaluation(voice=story.matter, how="phone", by=staff("gh-worker"), now=now, **SOLVED)
+        evaluations.record_evaluation(voice=story.matter, how="phone", by=staff("gh-worker"), now=now, **SOLVED)
 
 
 def test_nor_at_a_meeting(story: Story) -> None:
@@ -93,7 +97,7 @@ def test_nor_as_a_neighbour_with_her_card_slip_or_seat(story: Story) -> None:
     card, slip = Viewer(ref="login:card", person=str(wang.uuid)), Viewer(slips=frozenset({story.matter}))
     for how, by in (("card", card), ("slip", slip), ("phone", staff("callback"))):
         with pytest.raises(Refusal, match="不参加评议"):
-            judging.record_evaluation(voice=story.matter, how=how, by=by, now=timezone.now(), **SOLVED)
+            evaluations.record_evaluation(voice=story.matter, how=how, by=by, now=timezone.now(), **SOLVED)
     with pytest.raises(Refusal, match="不参加评议"):
         actions.record_appraisal(
             by=staff("gh-colleague"), duty=Duty.objects.get(number=story.matter).uuid, **appraisal(story)

@@ -10,9 +10,9 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.deliberation import actions
-from mulin.apps.deliberation.actions import informing
+from mulin.apps.deliberation.actions import notifying
 from mulin.apps.deliberation.models import Duty, Resolution
-from mulin.apps.voice.actions import answering, judging
+from mulin.apps.voice.actions import evaluations, unit_actions
 from mulin.apps.voice.models import Commitment
 from mulin.core.gate import Viewer
 from mulin.core.records.days import to_local_date
@@ -63,11 +63,11 @@ def test_a_day_that_passed_before_it_was_in_force_is_put_off_in_public(story: St
 
 def test_what_cannot_be_done_is_not_called_done(story: Story) -> None:
     now, unit = timezone.now(), Viewer(ref="login:unit", groups=frozenset({str(story.unit.uuid)}))
-    answering.explain_cannot_be_done(number=story.matter, text="地下有管线", ground="图纸", by=unit, now=now)
-    judging.close_evaluation_windows(now=now + timedelta(days=9))
+    unit_actions.explain_cannot_be_done(number=story.matter, text="地下有管线", ground="图纸", by=unit, now=now)
+    evaluations.close_evaluation_windows(now=now + timedelta(days=9))
     assert Duty.objects.get(number=story.matter).done_at is None
     assert "办不了，已经说明原因" in Client().get(f"/resolutions/{story.resolution}/").text
     assert told(story.unit, "办不了")
-    informing.send_due_duty_reminders(now=now + timedelta(days=400))
+    notifying.send_due_duty_reminders(now=now + timedelta(days=400))
     assert Duty.objects.get(number=story.matter).reminded_at is None
     assert not findings()

@@ -9,7 +9,7 @@ import pytest
 from mulin.apps.deliberation import actions
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings import actions as meetings
-from mulin.core.records import owed
+from mulin.core.records import tasks
 from mulin.core.refusals import Refusal
 from tests.apps.governance.bodies import Sitting
 from tests.core.nouns import NOW, build, later
@@ -30,7 +30,7 @@ def sitting(town):
 
 
 def due(town, kind, days=0):
-    return [task.due for task in owed.list_open_tasks(town.secretary, now=later(days=days)) if task.kind.name == kind]
+    return [task.due for task in tasks.list_open_tasks(town.secretary, now=later(days=days)) if task.kind.name == kind]
 
 
 def on(days):

@@ -15,11 +15,11 @@ from mulin.apps.deliberation.models import Motion, Resolution, Speech
 from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings import actions as meetings
-from mulin.core.meetings.actions.inviting import NewRollLine
+from mulin.core.meetings.actions.invitations import NewRollLine
 from mulin.core.meetings.models import AgendaItem, Attendance, Listed
 from mulin.core.meetings.rules import ChannelCount
 from mulin.core.people.actions import add_person
-from mulin.core.people.actions.moving import record_departure
+from mulin.core.people.actions.moves import record_departure
 from tests.apps.deliberation import evenings
 from tests.apps.deliberation.evenings import Evening
 from tests.apps.deliberation.followed import findings, tasks, told

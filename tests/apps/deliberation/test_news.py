@@ -7,7 +7,7 @@ from datetime import timedelta
 from django.utils import timezone
 
 from mulin.apps.deliberation import news
-from mulin.core.news import NewsPeriod
+from mulin.core.publications.news import NewsPeriod
 from tests.apps.deliberation.story import Story
 
 

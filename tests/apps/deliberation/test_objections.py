@@ -16,8 +16,8 @@ from mulin.apps.deliberation.models import Resolution, ResolutionObjection
 from mulin.core.gate import ANONYMOUS, SYSTEM, Viewer
 from mulin.core.groups.models import Group
 from mulin.core.meetings import actions as meetings
-from mulin.core.meetings.actions.calling import request_meeting
 from mulin.core.meetings.actions.conditions import classify_agenda_item
+from mulin.core.meetings.actions.scheduling import request_meeting
 from mulin.core.meetings.models import Meeting
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person

@@ -11,9 +11,9 @@ from django.urls import reverse
 from django.utils import timezone
 
 from mulin.apps.deliberation.models import Motion
-from mulin.apps.deliberation.paper import after, before, room
-from mulin.apps.deliberation.paper.frame import build_meeting_letterhead
+from mulin.apps.deliberation.paper import post_meeting, pre_meeting, room
 from mulin.apps.deliberation.paper.minutes import build_minutes_printout
+from mulin.apps.deliberation.paper.page_layout import build_meeting_letterhead
 from mulin.apps.deliberation.queries.meeting import AnsweredOpinion, build_meeting_page, load_meeting_record
 from mulin.core.gate import ANONYMOUS, SYSTEM
 from mulin.core.meetings.actions import create_meeting
@@ -139,9 +139,9 @@ def test_the_longest_texts_still_go_onto_paper(story: Story) -> None:
     page = replace(page, topics=[long])
     around = build_meeting_letterhead(page.meeting, link="http://mulin.example/m", day=date(2026, 1, 1))
     for made in (
-        after.build_meeting_result_poster(page, around),
-        after.build_commitments_poster(page, around),
-        before.build_agenda_printout(page, around),
+        post_meeting.build_meeting_result_poster(page, around),
+        post_meeting.build_commitments_poster(page, around),
+        pre_meeting.build_agenda_printout(page, around),
     ):
         assert made.content()
     assert room.build_motion_ballots(page, around, words[:2000], count=1)[0].content()

@@ -10,7 +10,7 @@ from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
 from mulin.apps.deliberation.models import Motion, Opinion, Remark, Speech
-from mulin.apps.deliberation.rules.arrivals import parse_sign_in_sheet, resolve_meeting_time
+from mulin.apps.deliberation.rules.sign_in_sheet import parse_sign_in_sheet, resolve_meeting_time
 from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings.models import Attendance, Meeting

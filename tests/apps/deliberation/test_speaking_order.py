@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from mulin.apps.deliberation.rules.speaking import order_speaking_queue
+from mulin.apps.deliberation.rules.speaking_queue import order_speaking_queue
 from mulin.core.refusals import Refusal
 from tests.apps.deliberation.rooms import COUNCIL, Rules, seat
 

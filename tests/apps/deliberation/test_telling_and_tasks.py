@@ -11,9 +11,9 @@ from django.urls import reverse
 from django.utils import timezone
 
 from mulin.apps.deliberation import actions
-from mulin.apps.deliberation.actions import informing
+from mulin.apps.deliberation.actions import notifying
 from mulin.apps.deliberation.models import Resolution
-from mulin.apps.voice.actions import answering
+from mulin.apps.voice.actions import unit_actions
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.models import Commitment, Matter
 from mulin.core.access.viewers import SLIPS
@@ -23,7 +23,7 @@ from mulin.core.meetings.models import AgendaItem, Meeting
 from mulin.core.meetings.queries import load_meeting_state
 from mulin.core.notifications.models import Notification
 from mulin.core.people.models import Person
-from mulin.core.records import owed
+from mulin.core.records import tasks as records_tasks
 from mulin.core.records.day_corrections import correct_record_dates
 from mulin.core.records.days import end_of_day, to_local_date
 from tests import world
@@ -45,7 +45,7 @@ def test_who_spoke_and_who_is_invited_hear_each_step_once(story: Story) -> None:
 
 def test_the_due_day_is_told_once(story: Story) -> None:
     for days, times in ((16, 0), (17, 1), (18, 1)):
-        informing.send_due_duty_reminders(now=story.start + timedelta(days=days))
+        notifying.send_due_duty_reminders(now=story.start + timedelta(days=days))
         assert len(told(story.unit, "日子到了")) == times
 
 
@@ -82,7 +82,11 @@ def test_an_item_without_a_number_comes_back_and_another_day_asks_again(story: S
 
 def test_minutes_and_posting_ask_for_the_next_step(story: Story) -> None:
     def waiting(number: str) -> list[tuple[str, object]]:
-        return [(one.kind.name, one.due) for one in owed.list_open_tasks(story.keeper, now=now) if one.key == number]
+        return [
+            (one.kind.name, one.due)
+            for one in records_tasks.list_open_tasks(story.keeper, now=now)
+            if one.key == number
+        ]
 
     now, meeting = timezone.now(), Meeting.objects.get(thread__number=story.council)
     assert waiting(story.council) == [("meetings.minutes", load_meeting_state(meeting).minutes_by)]
@@ -124,7 +128,7 @@ def test_a_duty_whose_matter_ended_meanwhile_stands_alone(story: Story) -> None:
         number=story.waiting, owner=story.unit, what="补漆", matter=story.matter, due=due, by=SYSTEM, now=now
     )
     hang(story, now)
-    answering.deliver_commitment(
+    unit_actions.deliver_commitment(
         number=story.matter,
         commitment=Commitment.objects.get().uuid,
         text="划了",
@@ -133,7 +137,7 @@ def test_a_duty_whose_matter_ended_meanwhile_stands_alone(story: Story) -> None:
         now=now,
     )
     actions.put_resolution_in_force(number=story.waiting, by=story.keeper, now=now + timedelta(days=20))
-    assert any("补漆" in task.text for task in owed.list_open_tasks(unit, now=now))
+    assert any("补漆" in task.text for task in records_tasks.list_open_tasks(unit, now=now))
     assert not findings()
 
 
@@ -185,7 +189,7 @@ def list_waiting(word: str) -> list[str]:
 
 def test_a_reminder_and_the_call_for_objections_leave_the_list_when_they_are_overtaken(story: Story) -> None:
     assert not list_waiting("有异议可以")
-    informing.send_due_duty_reminders(now=story.start + timedelta(days=17))
+    notifying.send_due_duty_reminders(now=story.start + timedelta(days=17))
     assert len(list_waiting("日子到了")) == 1
     actions.revoke_resolution(number=story.resolution, reason="改建车库", by=story.keeper, now=timezone.now())
     assert not list_waiting("日子到了")

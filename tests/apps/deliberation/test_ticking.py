@@ -10,10 +10,10 @@ from django.utils import timezone
 
 from mulin.apps.deliberation.queries.meeting import load_meeting_record
 from mulin.apps.deliberation.queries.minutes import draft_minutes
-from mulin.apps.deliberation.rules.ticking import parse_option_ballot
-from mulin.core import priorities
+from mulin.apps.deliberation.rules.option_ballots import parse_option_ballot
 from mulin.core.gate import ANONYMOUS
 from mulin.core.meetings.models import Meeting
+from mulin.core.publications import priorities
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
 from tests.apps.deliberation.evenings import NAMES, Evening, begin

@@ -15,7 +15,7 @@ from mulin.apps.diary.actions import entries
 from mulin.apps.diary.actions.entries import DiaryInput, Resolution
 from mulin.apps.diary.actions.handover import hand_over_diary, revoke_diary_handover
 from mulin.apps.diary.models import DiaryEntry, DiaryHandOver
-from mulin.apps.diary.queries import book as diary_book
+from mulin.apps.diary.queries import volumes as diary_volumes
 from mulin.core.access.models import Look
 from mulin.core.gate import Viewer
 from tests.browsers import signed_in
@@ -115,10 +115,10 @@ def test_a_successor_gets_what_stood_there_when_it_was_handed_over(world: World,
 
 
 def test_a_long_year_is_bound_in_parts(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(diary_book, "ENTRIES_PER_VOLUME", 2)
+    monkeypatch.setattr(diary_volumes, "ENTRIES_PER_VOLUME", 2)
     for n in range(5):
         wrote(world.worker, f"第{n}件", later(minutes=n), community=world.gh)
-    assert [(book.year, book.part) for book in diary_book.list_diary_volumes(world.worker)] == [
+    assert [(book.year, book.part) for book in diary_volumes.list_diary_volumes(world.worker)] == [
         (2026, 1),
         (2026, 2),
         (2026, 3),

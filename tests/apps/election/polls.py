@@ -8,9 +8,9 @@ from datetime import timedelta
 from django.utils import timezone
 from PIL import Image
 
-from mulin.apps.election.actions import boxes, candidates, counting, opening, results, voters
+from mulin.apps.election.actions import ballot_boxes, candidates, counting, results, scheduling, voters
 from mulin.apps.election.models import Seat
-from mulin.apps.election.queries.file import get_election_file_or_404
+from mulin.apps.election.queries.election_file import get_election_file_or_404
 from mulin.core.gate import ANONYMOUS, SYSTEM
 from mulin.core.groups.models import Group
 from mulin.core.meetings import actions as meetings
@@ -47,7 +47,7 @@ class Poll:
 
     def __init__(self, group: Group, code="representatives", *, by=SYSTEM, deputies=0, members=4, days=0):
         self.now, self.today = timezone.now(), timezone.localdate()
-        self.row = opening.open_election(
+        self.row = scheduling.open_election(
             group=group,
             code=code,
             starts_at=self.now + timedelta(days=days),
@@ -74,7 +74,7 @@ class Poll:
         return [file.name(key) for keys in file.state.seated.values() for key in keys]
 
     def hang(self, kind, days_ago=0, **more):
-        opening.post_election_notices(
+        scheduling.post_election_notices(
             kind=kind, on=self.today - timedelta(days=days_ago), where="公告栏", **more, **self.how
         )
         return self
@@ -106,12 +106,12 @@ class Poll:
         return self
 
     def print(self, printed=45):
-        boxes.record_ballots_printed(printed=printed, **self.how)
+        ballot_boxes.record_ballots_printed(printed=printed, **self.how)
         return self
 
     def open(self, issued, returned=None, **more):
         left = self.state.running.printed - issued
-        boxes.record_box_opened(
+        ballot_boxes.record_box_opened(
             issued=issued, spoiled=0, left=left, returned=issued if returned is None else returned, **more, **self.how
         )
         return self

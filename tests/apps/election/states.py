@@ -8,9 +8,9 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from mulin.apps.election.rules import ballots, fold, preparing, voting
+from mulin.apps.election.rules import ballots, fold, preparation, voting
+from mulin.apps.election.rules.defaults import SHIPPED
 from mulin.apps.election.rules.state import ElectionState, Pile
-from mulin.apps.election.rules.usual import SHIPPED
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 from mulin.engines import tally
@@ -35,7 +35,7 @@ def step(state: ElectionState, verb: str, today: str = DAY, **fact) -> ElectionS
 def opened(code="villagers", members=2, deputies=0, **figures) -> ElectionState:
     rules = replace(SHIPPED[code], **figures)
     seats = {"head": 1, "deputy": deputies, "member": members}
-    return preparing.build_initial_election_state(
+    return preparation.build_initial_election_state(
         {"rules": rules.facts(), "seats": seats, "starts_at": str(moment(DAY)), "room": "礼堂"}
     )
 

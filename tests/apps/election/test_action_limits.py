@@ -6,9 +6,9 @@ from datetime import timedelta
 
 import pytest
 
-from mulin.apps.election.actions import boxes, candidates, counting, opening, results, voters
+from mulin.apps.election.actions import ballot_boxes, candidates, counting, results, scheduling, voters
 from mulin.apps.election.models import Custody, Pledge
-from mulin.apps.election.queries import count, public, register
+from mulin.apps.election.queries import count, public, voter_register
 from mulin.apps.voice.models import Matter
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import appoint_to_office
@@ -16,7 +16,7 @@ from mulin.core.groups.models import Group
 from mulin.core.meetings import actions as meetings
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
-from mulin.core.records import checks, owed
+from mulin.core.records import checks, tasks
 from mulin.core.records.day_corrections import correct_record_dates, list_date_corrections
 from tests.apps.election.polls import Poll
 from tests.apps.election.states import DAY, iso, moment, refused
@@ -80,7 +80,7 @@ def test_age_is_that_of_election_day_for_voters_and_candidates(world):
     }
     for name, day in (("王桂芳", "2027-01-19"), ("李志强", "2027-01-20")):
         Person.objects.filter(name=name).update(left_on=iso(day))
-    offered = {one.name for one in register.list_unregistered_residents(poll.file, world.gh, world.clerk)}
+    offered = {one.name for one in voter_register.list_unregistered_residents(poll.file, world.gh, world.clerk)}
     assert offered == {"生于2008", "生于2009", "李志强"}
     assert voters.register_voters(people=[born[2008]], ground="hukou", **poll.how) == []
     for year, asked, why in ((2009, False, "今年才满 18 周岁"), (2010, True, "还不满 18 周岁")):
@@ -93,8 +93,8 @@ def test_election_day_lies_within_a_year_of_today(world):
     poll = Poll(world.committee, "residents")
     for accepted, too in (("2027-12-21", "2027-12-22"), ("2025-12-19", "2025-12-18")):
         with refused("前后一年以内"):
-            opening.reschedule_election(starts_at=moment(too), room="礼堂", **poll.how)
-        opening.reschedule_election(starts_at=moment(accepted), room="礼堂", **poll.how)
+            scheduling.reschedule_election(starts_at=moment(too), room="礼堂", **poll.how)
+        scheduling.reschedule_election(starts_at=moment(accepted), room="礼堂", **poll.how)
         assert poll.state.day == iso(accepted)
 
 
@@ -102,10 +102,10 @@ def test_election_day_lies_within_a_year_of_today(world):
 def test_a_voter_of_another_community_is_refused_within_a_year(world, here, same_round, next_round):
     first = Poll(world.committee, "residents", days=here).register(1, hung=None)
     other = Poll(Group.objects.get(key="YX:committee"), "residents")
-    opening.reschedule_election(starts_at=other.now + timedelta(days=same_round), room="礼堂", **other.how)
+    scheduling.reschedule_election(starts_at=other.now + timedelta(days=same_round), room="礼堂", **other.how)
     with refused("只能登记一处"):
         voters.register_voters(people=first.people, ground="resident", **other.how)
-    opening.reschedule_election(starts_at=other.now + timedelta(days=next_round), room="礼堂", **other.how)
+    scheduling.reschedule_election(starts_at=other.now + timedelta(days=next_round), room="礼堂", **other.how)
     assert voters.register_voters(people=first.people, ground="resident", **other.how) == []
 
 
@@ -115,7 +115,7 @@ def test_the_next_deadline_is_a_task_from_two_weeks_before(world):
     def due(day):
         return [
             str(task.due)
-            for task in owed.list_open_tasks(world.clerk, now=moment(day))
+            for task in tasks.list_open_tasks(world.clerk, now=moment(day))
             if task.kind.name == "election.next"
         ]
 
@@ -152,7 +152,7 @@ def test_a_candidate_makes_five_promises_at_most_for_days_within_her_term(world)
 
 
 def test_a_ballot_is_printed_for_every_voter(town):
-    boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
+    ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
     with refused("至少要印 12 张"):
         town.seven().print(11)
     assert town.print(12).state.running.printed == 12
@@ -171,17 +171,17 @@ def test_only_listed_representatives_count_and_too_few_make_the_vote_void(world)
     (member,) = meetings.add_to_roll(lines=[meetings.NewRollLine("committee", name="老主任 不在册")], **how)
     meetings.sign_in_attendee(listed=member.uuid, **how)
     assert poll.file.headcount == (9, 6)
-    boxes.begin_ballot_count(mixed=False, **poll.seven().print().open(6).how)
+    ballot_boxes.begin_ballot_count(mixed=False, **poll.seven().print().open(6).how)
     assert poll.state.votes[0].faults == ("too_few",)
     meetings.sign_in_attendee(listed=poll.row.meeting.roll.get(name="代表08 不在册").uuid, **how)
     assert poll.print().open(7).state.phase == "counting"
 
 
 def test_the_time_of_a_hand_over_is_corrected_within_the_order_of_hand_overs(town):
-    boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
+    ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
     town.seven().print()
     for hours in (5, 2):
-        boxes.record_box_custody(
+        ballot_boxes.record_box_custody(
             box=1, seal="7", keepers="甲一、乙二", at=town.now - timedelta(hours=hours), **town.how
         )
 
@@ -204,11 +204,11 @@ def test_the_time_of_a_hand_over_is_corrected_within_the_order_of_hand_overs(tow
 
 
 def test_a_box_has_two_keepers_and_changes_hands_in_order_of_time(town):
-    boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
+    ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
     town.seven().print()
 
     def hand(keepers="甲一、乙二", **after):
-        boxes.record_box_custody(box=1, seal="7", keepers=keepers, at=town.now + timedelta(**after), **town.how)
+        ballot_boxes.record_box_custody(box=1, seal="7", keepers=keepers, at=town.now + timedelta(**after), **town.how)
 
     for keepers in ("甲一", "甲一、甲一", "甲一、乙二、甲一"):
         with refused("至少两位"):
@@ -254,7 +254,7 @@ def test_the_result_lists_the_elected_first_and_then_by_votes(three):
 
 
 def test_a_void_votes_sheets_are_not_counted_in_the_next(three):
-    boxes.void_running_vote(reason="唱错了", **three.print().open(3).count(["-oooo-o"] * 3).how)
+    ballot_boxes.void_running_vote(reason="唱错了", **three.print().open(3).count(["-oooo-o"] * 3).how)
     three.print().open(3).count([ALL_WIN] * 3)
     results.announce_vote_result(**three.how)
     assert [line.yes for line in three.state.votes[1].sums.lines] == [3, 0, 3, 3, 3, 3, 0]

@@ -5,7 +5,15 @@ from __future__ import annotations
 from datetime import timedelta
 from functools import partial
 
-from mulin.apps.election.actions import boxes, candidates, contesting, counting, opening, results, voters
+from mulin.apps.election.actions import (
+    ballot_boxes,
+    candidates,
+    counting,
+    result_objections,
+    results,
+    scheduling,
+    voters,
+)
 from mulin.apps.election.models import Seat
 from tests.actions.scene import Scene, who_may
 from tests.apps.election.polls import CREW, Poll
@@ -22,10 +30,10 @@ def nominate_a_resident(s: Scene, poll: Poll) -> None:
 
 @who_may(
     {
-        opening.open_election: "election.run",
-        opening.reschedule_election: RUNNER,
-        opening.post_election_notices: RUNNER,
-        opening.cancel_election: RUNNER,
+        scheduling.open_election: "election.run",
+        scheduling.reschedule_election: RUNNER,
+        scheduling.post_election_notices: RUNNER,
+        scheduling.cancel_election: RUNNER,
         voters.register_voters: RUNNER,
         voters.remove_voter: RUNNER,
         voters.record_proxy: RUNNER,
@@ -33,8 +41,8 @@ def nominate_a_resident(s: Scene, poll: Poll) -> None:
         voters.assign_mobile_box: RUNNER,
         voters.object_to_voter_list: "election.run or voter but not candidate or candidate's family",
         voters.rule_on_list_objection: RUNNER,
-        boxes.add_ballot_box: RUNNER,
-        boxes.remove_ballot_box: RUNNER,
+        ballot_boxes.add_ballot_box: RUNNER,
+        ballot_boxes.remove_ballot_box: RUNNER,
         candidates.nominate_candidate: RUNNER,
         candidates.nominate_several_candidates: RUNNER,
         candidates.confirm_several_candidates: RUNNER,
@@ -48,17 +56,17 @@ def test_preparing_an_election(s: Scene) -> None:
     nominate_a_resident(s, poll)
     s.party("voter", poll.people[0])
     do, (first, second, third) = partial(s.do, number=poll.number, by=s.secretary), poll.lines
-    do(opening.reschedule_election, starts_at=s.now + timedelta(days=30), room="礼堂")
+    do(scheduling.reschedule_election, starts_at=s.now + timedelta(days=30), room="礼堂")
     do(voters.register_voters, people=[s.world.li], ground="hukou")
     do(voters.remove_voter, voter=third)
-    do(opening.post_election_notices, kind="list", on=s.today, where="公告栏")
+    do(scheduling.post_election_notices, kind="list", on=s.today, where="公告栏")
     do(voters.object_to_voter_list, person=poll.people[0], text="漏了我老伴")
     do(voters.rule_on_list_objection, order=1, upheld=True, text="补上")
     do(voters.record_proxy, voter=first, holder=second, on=s.today)
     do(voters.revoke_proxy, voter=first)
-    do(boxes.add_ballot_box, name="流动票箱", mobile=True)
+    do(ballot_boxes.add_ballot_box, name="流动票箱", mobile=True)
     do(voters.assign_mobile_box, voter=first, box=1)
-    do(boxes.remove_ballot_box, box=1)
+    do(ballot_boxes.remove_ballot_box, box=1)
     do(candidates.nominate_candidate, who="丁一", posts=["member"], woman=False, proposer="party")
     do(candidates.update_candidate_profile, order=2, woman=False, speech="多走动")
     do(candidates.confirm_candidate_eligible, order=2, checker="选举委员会")
@@ -80,27 +88,27 @@ def test_preparing_an_election(s: Scene) -> None:
         allowed=f"{RUNNER} or nominee",
     )
     s.dismiss("nominee")
-    do(opening.cancel_election, reason="改期")
+    do(scheduling.cancel_election, reason="改期")
     again = {"code": "residents", "starts_at": s.now, "room": "礼堂", "deputies": 0, "members": 4}
-    s.do(opening.open_election, group=s.world.committee, **again, by=s.secretary)
+    s.do(scheduling.open_election, group=s.world.committee, **again, by=s.secretary)
 
 
 @who_may(
     {
-        boxes.record_ballots_printed: RUNNER,
-        boxes.void_running_vote: RUNNER,
-        boxes.record_box_custody: RUNNER,
-        boxes.record_box_opened: RUNNER,
-        boxes.begin_ballot_count: RUNNER,
+        ballot_boxes.record_ballots_printed: RUNNER,
+        ballot_boxes.void_running_vote: RUNNER,
+        ballot_boxes.record_box_custody: RUNNER,
+        ballot_boxes.record_box_opened: RUNNER,
+        ballot_boxes.begin_ballot_count: RUNNER,
         counting.create_counting_table: RUNNER,
         counting.replace_table_member: RUNNER,
         results.announce_vote_result: RUNNER,
         results.install_elected_officers: RUNNER,
         results.record_handover: "election.run",
-        contesting.object_to_result: RUNNER,
-        contesting.rule_on_result_objection: RUNNER,
-        contesting.order_recount: RUNNER,
-        contesting.annul_election: "election.run and election.oversee but not candidate or candidate's family",
+        result_objections.object_to_result: RUNNER,
+        result_objections.rule_on_result_objection: RUNNER,
+        result_objections.order_recount: RUNNER,
+        result_objections.annul_election: "election.run and election.oversee but not candidate or candidate's family",
     }
 )
 def test_voting_and_counting(s: Scene) -> None:
@@ -109,14 +117,14 @@ def test_voting_and_counting(s: Scene) -> None:
     poll.nominate("王二", "head")
     for name in ("冯三", "刘四", "李五", "陈六", "黄七"):
         poll.nominate(name)
-    boxes.add_ballot_box(name="一号票箱", mobile=False, **poll.how)
+    ballot_boxes.add_ballot_box(name="一号票箱", mobile=False, **poll.how)
     do = partial(s.do, number=poll.number, by=s.secretary)
-    do(boxes.record_ballots_printed, printed=3)
-    do(boxes.void_running_vote, reason="印错了")
+    do(ballot_boxes.record_ballots_printed, printed=3)
+    do(ballot_boxes.void_running_vote, reason="印错了")
     poll.print(3)
-    do(boxes.record_box_custody, box=1, seal="A1", keepers="老周、老严")
-    do(boxes.record_box_opened, issued=3, spoiled=0, left=0, returned=3, seal="A1")
-    do(boxes.begin_ballot_count, mixed=True)
+    do(ballot_boxes.record_box_custody, box=1, seal="A1", keepers="老周、老严")
+    do(ballot_boxes.record_box_opened, issued=3, spoiled=0, left=0, returned=3, seal="A1")
+    do(ballot_boxes.begin_ballot_count, mixed=True)
     do(counting.create_counting_table, **dict(zip(Seat.Role.values, CREW, strict=True)), declared=True)
     poll.seats = {seat.role: seat for seat in Seat.objects.all()}
     do(counting.replace_table_member, seat=poll.seats["caller"].uuid, who="唱票小钱", declared=True)
@@ -124,10 +132,10 @@ def test_voting_and_counting(s: Scene) -> None:
     poll.type("first", papers).type("second", papers)
     counting.close_counting_table(seat=poll.seats["scrutineer"], now=s.now)
     do(results.announce_vote_result)
-    do(contesting.object_to_result, person=None, text="念错了一张")
-    do(contesting.order_recount, vote=2, reason="有人说念错了")
+    do(result_objections.object_to_result, person=None, text="念错了一张")
+    do(result_objections.order_recount, vote=2, reason="有人说念错了")
     results.announce_vote_result(**poll.count(papers).how)
-    do(contesting.rule_on_result_objection, order=1, upheld=False, reason="重计的票数一样")
+    do(result_objections.rule_on_result_objection, order=1, upheld=False, reason="重计的票数一样")
     do(results.install_elected_officers, where="公告栏")
     do(results.record_handover, on=s.today)
-    do(contesting.annul_election, reason="查实贿选", by=s.world.clerk)
+    do(result_objections.annul_election, reason="查实贿选", by=s.world.clerk)

@@ -6,11 +6,11 @@ from datetime import timedelta
 
 import pytest
 
-from mulin.apps.election.actions import candidates, opening
+from mulin.apps.election.actions import candidates, scheduling
 from mulin.apps.nearby.actions.facilities import close_facility
 from mulin.core.gate import SYSTEM
-from mulin.core.notifications import watching
-from mulin.core.records import owed
+from mulin.core.notifications import arrangement_checks
+from mulin.core.records import tasks as records_tasks
 from mulin.core.refusals import Refusal
 from tests.apps.culture.classes import room
 from tests.apps.election.polls import Poll
@@ -25,8 +25,8 @@ def test_closing_the_room_names_the_election_warns_its_candidates_and_asks_for_a
     ring(world.li, poll.now)
 
     def tasks() -> list[str]:
-        watching.check_arrangements(now=poll.now)
-        return [task.text for task in owed.list_open_tasks(world.clerk, now=poll.now, only="election.setback")]
+        arrangement_checks.check_arrangements(now=poll.now)
+        return [task.text for task in records_tasks.list_open_tasks(world.clerk, now=poll.now, only="election.setback")]
 
     assert tasks() == []
     secretary, page = signed_in("gh-colleague", "secretary", world.gh), f"/desk/nearby/facilities/{hall.uuid}/close/"
@@ -36,8 +36,8 @@ def test_closing_the_room_names_the_election_warns_its_candidates_and_asks_for_a
     assert ring(world.li, poll.now) == ["桂花新村居委会换届选举：议事厅停用了。请先别去，社区定好地方再通知您。"]
     later = poll.now + timedelta(days=37)
     with pytest.raises(Refusal, match="议事厅那一天不能用"):
-        opening.reschedule_election(starts_at=later, room="议事厅", **poll.how)
-    opening.reschedule_election(starts_at=later, room="食堂", **poll.how)
+        scheduling.reschedule_election(starts_at=later, room="议事厅", **poll.how)
+    scheduling.reschedule_election(starts_at=later, room="食堂", **poll.how)
     assert tasks() == []
     assert [text[-3:] for text in ring(world.li, poll.now)] == ["食堂。"]
 
@@ -50,12 +50,12 @@ def test_unregistered_candidates_of_one_name_each_hear_of_a_change(db: None) -> 
 
     def read_endings() -> list[tuple[str, str]]:
         found = [(name, words[-6:]) for name, words in read_call_list(world.worker, poll.now)]
-        assert len(owed.list_open_tasks(world.worker, now=poll.now, only="notifications.unreachable")) == 2
+        assert len(records_tasks.list_open_tasks(world.worker, now=poll.now, only="notifications.unreachable")) == 2
         ring_everybody(poll.now)
         return found
 
     close_facility(facility=hall, by=SYSTEM, now=poll.now)
-    watching.check_arrangements(now=poll.now)
+    arrangement_checks.check_arrangements(now=poll.now)
     assert read_endings() == [("马兰", "方再通知您。"), ("马兰（1970 年生）", "方再通知您。")]
-    opening.reschedule_election(starts_at=poll.now + timedelta(days=37), room="社区大食堂", **poll.how)
+    scheduling.reschedule_election(starts_at=poll.now + timedelta(days=37), room="社区大食堂", **poll.how)
     assert read_endings() == [("马兰", "社区大食堂。"), ("马兰（1970 年生）", "社区大食堂。")]

@@ -7,9 +7,9 @@ from datetime import date, timedelta
 import pytest
 from django.test import Client
 
-from mulin.apps.election.actions import boxes, contesting, results
+from mulin.apps.election.actions import ballot_boxes, result_objections, results
 from mulin.apps.election.paper import notices
-from mulin.apps.election.paper.frame import ElectionLetterhead
+from mulin.apps.election.paper.page_layout import ElectionLetterhead
 from mulin.core.access.actions.cards import get_or_create_resident_login
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import appoint_to_office
@@ -94,7 +94,7 @@ def test_an_annulment_ends_the_new_offices_and_the_old_go_on(hall, world, monkey
         audience, "notify_recipients", lambda people, *, text, **_how: told.extend([text] * len(people))
     )
     hall.how["now"] = hall.now = hall.now + timedelta(days=days)
-    contesting.annul_election(reason="查实贿选", **hall.how)
+    result_objections.annul_election(reason="查实贿选", **hall.how)
 
     day = hall.today + timedelta(days=days)
     old.refresh_from_db()
@@ -111,7 +111,7 @@ def test_a_result_that_a_later_election_followed_stays(hall, world):
     hall.seven().vote(DING_WINS).conclude()
     Poll(world.committee, "residents")
     with pytest.raises(Refusal, match="后来又办了选举"):
-        contesting.annul_election(reason="查实贿选", **hall.how)
+        result_objections.annul_election(reason="查实贿选", **hall.how)
     assert len(holders(world, hall.today)) == 5
 
 
@@ -119,7 +119,7 @@ def test_when_too_few_come_again_the_elected_take_office_and_the_seat_stays_vaca
     hall.seven().vote(FOUR_WIN)
     with pytest.raises(Refusal, match="请先再选一次"):
         hall.conclude(vacant=True)
-    boxes.begin_ballot_count(mixed=True, **hall.print().open(12).how)
+    ballot_boxes.begin_ballot_count(mixed=True, **hall.print().open(12).how)
     office = signed_in("office-1", "office", world.street)
     label, href = read_filled_button(office.get(f"/desk/elections/{hall.number}/").text)
     office.post(href, {"where": "公告栏", "vacant": "on"})
@@ -128,6 +128,6 @@ def test_when_too_few_come_again_the_elected_take_office_and_the_seat_stays_vaca
 
 def test_her_copy_calls_an_objection_to_the_result_by_its_name(hall, world):
     hall.seven().vote(DING_WINS)
-    contesting.object_to_result(person=world.wang, text="第七张念错了", **hall.how)
+    result_objections.object_to_result(person=world.wang, text="第七张念错了", **hall.how)
     lines = personal_data.find_personal_data_store("election").lines(world.wang)
     assert [row.what for row in lines if row.text == "第七张念错了"] == ["对结果的异议"]

@@ -11,19 +11,19 @@ from django.http import Http404
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.election.actions import boxes, candidates, counting, opening, results
+from mulin.apps.election.actions import ballot_boxes, candidates, counting, results, scheduling
 from mulin.apps.election.models import Candidate, Pledge, Sheet
-from mulin.apps.election.queries import count, plan
-from mulin.apps.election.queries.file import WRITE_IN_PREFIX, ElectionFile
-from mulin.apps.election.rules import ballots, reasons
+from mulin.apps.election.queries import count, schedule
+from mulin.apps.election.queries.election_file import WRITE_IN_PREFIX, ElectionFile
+from mulin.apps.election.rules import ballots, result_text
 from mulin.apps.voice.models import Matter
-from mulin.core import news
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import appoint_to_office, create_group
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.meetings.actions.procedures import create_procedure_version
 from mulin.core.people.actions import add_person
-from mulin.core.records import checks, owed
+from mulin.core.publications import news
+from mulin.core.records import checks, tasks
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from mulin.engines.tally import Reading
@@ -71,7 +71,7 @@ def test_an_evening_from_ballots_to_offices_and_matters(hall, world):
     assert (matter.title, matter.holder, matter.commitments.get().due_on) == ("装扶手", world.committee, due)
     assert Pledge.objects.exclude(number="").get().number == matter.thread.number
     assert [
-        task.due for task in owed.list_open_tasks(world.clerk, now=hall.now) if task.kind.name == "election.next"
+        task.due for task in tasks.list_open_tasks(world.clerk, now=hall.now) if task.kind.name == "election.next"
     ] == [hall.today + timedelta(days=10)]
     results.record_handover(on=hall.today, **hall.how)
     assert hall.file.row.due_on is None
@@ -92,19 +92,22 @@ def test_an_evening_from_ballots_to_offices_and_matters(hall, world):
 def test_more_returned_than_issued_is_void_and_a_new_vote_is_offered(hall):
     hall.seven().print().open(41, 42)
     assert hall.state.phase == "voting"  # a slip of the finger can still be put right
-    boxes.begin_ballot_count(mixed=False, **hall.how)
-    assert reasons.describe_void_vote(hall.state, hall.state.votes[0]) == "收回 42 张，比发出的 41 张多，这次投票无效。"
-    assert plan.build_election_plan(hall.file).step == "ballots"
+    ballot_boxes.begin_ballot_count(mixed=False, **hall.how)
+    assert (
+        result_text.describe_void_vote(hall.state, hall.state.votes[0])
+        == "收回 42 张，比发出的 41 张多，这次投票无效。"
+    )
+    assert schedule.build_election_plan(hall.file).step == "ballots"
     assert hall.vote(FOUR_WIN).state.votes[1].result.needed == 21
 
 
 def test_ballots_have_to_add_up_and_nobody_gets_one_without_signing_in(hall):
     hall.seven().print()
     with pytest.raises(Refusal, match="= 44 张，印的是 45 张"):
-        boxes.record_box_opened(issued=41, spoiled=1, left=2, returned=41, **hall.how)
+        ballot_boxes.record_box_opened(issued=41, spoiled=1, left=2, returned=41, **hall.how)
     hall.open(42)
     with pytest.raises(Refusal, match="能领票的只有 41 位"):
-        boxes.begin_ballot_count(mixed=False, **hall.how)
+        ballot_boxes.begin_ballot_count(mixed=False, **hall.how)
 
 
 def test_an_open_difference_or_a_missing_ballot_blocks_the_result(hall):
@@ -161,7 +164,7 @@ def test_who_withdraws_after_printing_is_struck_until_too_few_are_left(hall):
     candidates.withdraw_candidate(order=4, reason="本人退出", **hall.how)
     assert hall.state.running.ballot.struck == {"4"}
     candidates.withdraw_candidate(order=5, reason="本人退出", **hall.how)
-    assert (hall.state.votes[0].phase, plan.build_election_plan(hall.file).step) == ("void", "candidates")
+    assert (hall.state.votes[0].phase, schedule.build_election_plan(hall.file).step) == ("void", "candidates")
     hall.nominate("魏八").print().open(41)
     candidates.withdraw_candidate(
         order=3, reason="本人退出", **hall.how
@@ -196,7 +199,7 @@ def test_whoever_stands_or_lives_with_a_candidate_runs_nothing(hall, world):
     add_person(name="王小军", place=world.door, by=SYSTEM, now=hall.now)
     for viewer in (replace(world.clerk, name="王桂芳"), replace(world.clerk, name="王小军"), world.worker):
         with pytest.raises(Http404):
-            opening.post_election_notices(kind="day", on=hall.today, where="墙上", **hall.how | {"by": viewer})
+            scheduling.post_election_notices(kind="day", on=hall.today, where="墙上", **hall.how | {"by": viewer})
     with pytest.raises(Refusal, match="请街道办来登记"):
         hall.nominate(world.clerk.name)
 

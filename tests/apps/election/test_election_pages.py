@@ -10,10 +10,10 @@ from django.test import Client
 from django.urls import reverse
 from django.utils import translation
 
-from mulin.apps.election.actions import boxes, candidates, counting, results, voters
+from mulin.apps.election.actions import ballot_boxes, candidates, counting, results, voters
 from mulin.apps.election.models import Sheet
 from mulin.apps.election.paper import notices, voting
-from mulin.apps.election.paper.frame import ElectionLetterhead
+from mulin.apps.election.paper.page_layout import ElectionLetterhead
 from mulin.apps.election.views.paper import PRIVATE, PUBLIC
 from mulin.core.access.models import Look
 from mulin.core.records import fragment_cache
@@ -47,7 +47,7 @@ def test_a_code_opens_one_seat_on_one_device_until_the_count_ends(hall):
     second, other_page = seated(hall, "second")
     second.post(other_page, marked(1, "o------", member="赵六。"))
     assert Sheet.objects.get().agreed == "o------\nmember 赵六"
-    boxes.void_running_vote(reason="停电", **hall.how)
+    ballot_boxes.void_running_vote(reason="停电", **hall.how)
     assert first.post(page, marked(2, "o------")).status_code == 404
     assert (
         "已经结束了"
@@ -91,14 +91,14 @@ def test_the_notices_of_seven_candidates_and_two_votes_take_one_page_each(hall):
 @pytest.mark.once
 def test_the_result_of_four_boxes_and_two_votes_takes_one_page(town):
     for name in ("礼堂投票站", "东院流动票箱", "西院流动票箱", "北院流动票箱"):
-        boxes.add_ballot_box(name=name, mobile="流动" in name, **town.how)
+        ballot_boxes.add_ballot_box(name=name, mobile="流动" in name, **town.how)
     town.seven().nominate("魏八")
     for papers in (["o-ooo---"] * 7 + ["o-ooo-o-"] * 3 + ["o-oooo--"] * 2, ["o-"] * 12):
         town.print(12)
         for box in range(1, 5):
-            boxes.record_box_custody(box=box, seal=str(box), keepers="甲一、乙二、丙三", **town.how)
-            boxes.record_box_opened(box=box, seal=str(box), issued=3, spoiled=0, left=0, returned=3, **town.how)
-        boxes.begin_ballot_count(mixed=True, **town.how)
+            ballot_boxes.record_box_custody(box=box, seal=str(box), keepers="甲一、乙二、丙三", **town.how)
+            ballot_boxes.record_box_opened(box=box, seal=str(box), issued=3, spoiled=0, left=0, returned=3, **town.how)
+        ballot_boxes.begin_ballot_count(mixed=True, **town.how)
         results.announce_vote_result(**town.count(papers).how)
     made = notices.build_election_result_notice(
         ElectionLetterhead(town.file, "https://example.org/", "", town.today, "")
@@ -158,10 +158,10 @@ def counting_town(world):
     voters.object_to_voter_list(person=world.wang, text="漏了", on=early, **poll.how)
     voters.rule_on_list_objection(order=1, upheld=False, text="户籍不在这里", **poll.how)
     voters.record_proxy(voter=poll.lines[0], holder=poll.lines[1], on=early, **poll.how)
-    boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)
+    ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)
     poll.hang("rulings").hang("proxies").print(14)
-    boxes.record_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.how)
-    boxes.begin_ballot_count(mixed=True, **poll.open(12, seal="7").how)
+    ballot_boxes.record_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.how)
+    ballot_boxes.begin_ballot_count(mixed=True, **poll.open(12, seal="7").how)
     return poll.table().type("first", ["o-o-----"] * 2).type("second", ["o-o-----", "void"])
 
 

@@ -8,19 +8,20 @@ from datetime import timedelta
 import pytest
 from django.urls import reverse
 
-from mulin.apps.election.actions import boxes, candidates, opening, results, voters
-from mulin.apps.election.queries import plan, register
-from mulin.core.access import hands
+from mulin.apps.election.actions import ballot_boxes, candidates, results, scheduling, voters
+from mulin.apps.election.queries import schedule, voter_register
+from mulin.core.access import task_assignment
 from mulin.core.access.actions.tasks import claim_or_release_tasks
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import appoint_to_office
 from mulin.core.groups.models import Group
-from mulin.core.groups.serving import list_serving_members
-from mulin.core.language import format_short_date
+from mulin.core.groups.office_holders import list_serving_members
+from mulin.core.i18n.language import format_short_date
 from mulin.core.meetings import actions as meetings
 from mulin.core.notifications.models import Notification
 from mulin.core.people.actions import add_person
-from mulin.core.records import checks, owed
+from mulin.core.records import checks
+from mulin.core.records import tasks as records_tasks
 from mulin.core.refusals import Refusal
 from mulin.engines.tally import Reading
 from tests.apps.election.polls import CREW, FOUR_WIN, SEVEN, Poll
@@ -54,7 +55,7 @@ def test_a_candidate_gets_no_task_of_the_electing_meeting_and_keeps_none_from_he
     other = Poll(Group.objects.get(key="YX:committee")).row.meeting.thread.number
 
     def keys(viewer, only=""):
-        return {task.key for task in owed.list_open_tasks(viewer, now=poll.now, only=only)} & {
+        return {task.key for task in records_tasks.list_open_tasks(viewer, now=poll.now, only=only)} & {
             poll.number,
             electing,
             other,
@@ -65,9 +66,9 @@ def test_a_candidate_gets_no_task_of_the_electing_meeting_and_keeps_none_from_he
     poll.nominate("丁一").nominate(clerk.name)
     assert keys(clerk) == keys(clerk, hold) == {other}
     assert keys(colleague) == {poll.number, electing, other}
-    tasks = owed.list_open_tasks(colleague, now=poll.now)
-    whose = hands.find_task_assignees(tasks, colleague, poll.today)
-    assert [task.key for task in tasks if whose[hands.compute_task_hash(task)].taken] == [other]
+    tasks = records_tasks.list_open_tasks(colleague, now=poll.now)
+    whose = task_assignment.find_task_assignees(tasks, colleague, poll.today)
+    assert [task.key for task in tasks if whose[task_assignment.compute_task_hash(task)].taken] == [other]
     candidates.withdraw_candidate(order=2, reason="本人退出", **poll.how)
     assert keys(clerk) == keys(colleague)
 
@@ -84,9 +85,9 @@ def test_the_room_and_the_election_lead_to_each_other(hall, world):
 
 def test_notices_that_hold_nothing_up_are_named_when_they_are_due(world):
     poll = Poll(world.committee, "residents", days=4)
-    assert plan.list_overdue_notices(poll.state, poll.today) == ["选举日公告", "候选人公告"]
+    assert schedule.list_overdue_notices(poll.state, poll.today) == ["选举日公告", "候选人公告"]
     poll.hang("day").hang("candidates")
-    assert plan.list_overdue_notices(poll.state, poll.today) == []
+    assert schedule.list_overdue_notices(poll.state, poll.today) == []
     poll.nominate("丁一")
     office, keep = signed_in("office-1", "office", world.street), reverse("election:keep", args=[poll.number])
     assert "待张贴：候选人公告。" in office.get(keep).text
@@ -95,15 +96,15 @@ def test_notices_that_hold_nothing_up_are_named_when_they_are_due(world):
 
 
 def test_each_box_says_how_many_sign_there_and_when_more_were_issued(town, world):
-    boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
-    boxes.add_ballot_box(name="上门", mobile=True, **town.how)
+    ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
+    ballot_boxes.add_ballot_box(name="上门", mobile=True, **town.how)
     voters.assign_mobile_box(voter=town.lines[0], box=2, **town.how)
     for giver in town.lines[1:3]:
         voters.record_proxy(voter=giver, holder=town.lines[0], on=town.today - timedelta(days=2), **town.how)
-    sizes = register.StationAssigner(town.file).count_ballots_by_box(town.row.voters.all())
+    sizes = voter_register.StationAssigner(town.file).count_ballots_by_box(town.row.voters.all())
     assert {box.name: n for box, n in sizes.items()} == {"礼堂": 9, "上门": 3}
     town.hang("proxies").seven().print(15)
-    boxes.record_box_custody(box=2, seal="2", keepers="甲一、乙二、丙三", **town.how)
+    ballot_boxes.record_box_custody(box=2, seal="2", keepers="甲一、乙二、丙三", **town.how)
     office, day = signed_in("office-1", "office", world.street), reverse("election:day", args=[town.number])
     for issued in (3, 4):
         town.open(issued, box=2, seal="2")
@@ -116,9 +117,9 @@ def test_voters_hear_of_proxies_and_of_the_mobile_box(town):
     giver, holder, housebound = town.people[:3]
     voters.record_proxy(voter=town.lines[0], holder=town.lines[1], on=town.today - timedelta(days=2), **town.how)
     voters.revoke_proxy(voter=town.lines[0], **town.how)
-    boxes.add_ballot_box(name="上门", mobile=True, **town.how)
+    ballot_boxes.add_ballot_box(name="上门", mobile=True, **town.how)
     voters.assign_mobile_box(voter=town.lines[2], box=1, **town.how)
-    boxes.remove_ballot_box(box=1, **town.how)
+    ballot_boxes.remove_ballot_box(box=1, **town.how)
     assert heard(giver)[-1] == heard(holder)[-1] == "选民00的委托撤回了，由本人投票。"
     assert "选民00委托您" in heard(holder)[0]
     assert heard(housebound) == [voters.MOBILE_BOX_NOTICE, voters.MOBILE_BOX_CANCELLED_NOTICE]
@@ -133,7 +134,7 @@ def test_a_holder_hears_that_her_proxy_ended_with_its_giver(town):
 def test_candidates_hear_that_they_are_checked_and_that_a_vote_is_void(hall, world):
     hall.seven().nominate(world.wang, checker="")
     candidates.confirm_candidate_eligible(order=8, checker="选举委员会", **hall.how)
-    boxes.void_running_vote(reason="印错了", **hall.print().how)
+    ballot_boxes.void_running_vote(reason="印错了", **hall.print().how)
     assert heard(world.wang)[1:] == ["经选举委员会审查，您是正式候选人了。", "这次投票作废了，要重新投，您还是候选人。"]
 
 
@@ -144,7 +145,7 @@ def test_a_check_is_made_again_when_its_maker_or_her_household_is_nominated(hall
     rival = add_person(name="钱八", place=world.gh, birth_year=1960, by=SYSTEM, now=hall.now)
     hall.seven().nominate(rival, checker=f"老严、{checker}").nominate(late)
     assert "要换人再审查" in heard(rival)[-1]
-    assert [one.row.name for one in plan.list_candidate_rows(hall.file) if one.lapsed] == ["钱八"]
+    assert [one.row.name for one in schedule.list_candidate_rows(hall.file) if one.lapsed] == ["钱八"]
     with pytest.raises(Refusal, match="有 1 位候选人要换人重新审查"):
         hall.print()
     candidates.confirm_candidate_eligible(order=8, checker="老严", **hall.how)
@@ -157,9 +158,9 @@ def test_a_voter_who_is_written_in_and_stands_again_is_told_checked_and_kept_fro
     name, son = "阿依古丽·买买提", add_person(name="艾力", place=world.door, by=SYSTEM, now=poll.now)
     she = add_person(name=name, place=world.door, birth_year=1960, by=SYSTEM, now=poll.now)
     voters.register_voters(people=[she], ground="hukou", **poll.how)
-    boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)
-    boxes.record_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.hang("list", 20).seven().print().how)
-    boxes.begin_ballot_count(mixed=True, **poll.open(3, seal="7").how)
+    ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)
+    ballot_boxes.record_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.hang("list", 20).seven().print().how)
+    ballot_boxes.begin_ballot_count(mixed=True, **poll.open(3, seal="7").how)
     results.announce_vote_result(**poll.count(["o-ooo--"] * 2 + [Reading("o-ooo--", (("member", name),))]).how)
     assert "还是候选人" in heard(she)[-1]
     with pytest.raises(Refusal, match=f"{name} 是选票上另选的"):
@@ -176,8 +177,8 @@ def test_a_voter_who_is_written_in_and_stands_again_is_told_checked_and_kept_fro
 
 def test_candidates_hear_of_another_day_and_of_a_cancellation(town, world):
     town.nominate(world.wang)
-    opening.reschedule_election(starts_at=(town.now + timedelta(days=1)).replace(minute=0), room="食堂", **town.how)
-    opening.cancel_election(reason="台风", **town.how)
+    scheduling.reschedule_election(starts_at=(town.now + timedelta(days=1)).replace(minute=0), room="食堂", **town.how)
+    scheduling.cancel_election(reason="台风", **town.how)
     assert [words[-7:] for words in heard(world.wang)[1:]] == [":00，食堂。", "取消了。台风。"]
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from mulin.apps.election.rules import marks
+from mulin.apps.election.rules import ballot_marks
 from mulin.engines.tally import Reading
 
 
@@ -22,17 +22,17 @@ from mulin.engines.tally import Reading
     ],
 )
 def test_how_many_names_a_field_holds(typed, names):
-    assert marks.split_typed_names(typed) == names
+    assert ballot_marks.split_typed_names(typed) == names
 
 
 def test_equal_readings_give_one_text_whatever_the_order_of_the_names_written_in():
     written = (("member", "Li Ming"), ("head", "王五"), ("member", "Li Ming"))
-    assert marks.serialize_ballot_reading(Reading("ox-", written)) == "ox-\nhead 王五\nmember Li Ming"
-    assert marks.parse_ballot_reading("ox-\nhead 王五\nmember Li Ming", str.upper) == Reading(
+    assert ballot_marks.serialize_ballot_reading(Reading("ox-", written)) == "ox-\nhead 王五\nmember Li Ming"
+    assert ballot_marks.parse_ballot_reading("ox-\nhead 王五\nmember Li Ming", str.upper) == Reading(
         "ox-", (("head", "王五"), ("member", "LI MING"))
     )
 
 
 def test_a_void_ballot_keeps_no_marks():
-    assert marks.serialize_ballot_reading(Reading("ox-", void=True)) == "void"
-    assert marks.parse_ballot_reading("void") == Reading(void=True)
+    assert ballot_marks.serialize_ballot_reading(Reading("ox-", void=True)) == "void"
+    assert ballot_marks.parse_ballot_reading("void") == Reading(void=True)

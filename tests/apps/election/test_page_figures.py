@@ -8,12 +8,12 @@ import pytest
 from django.test import Client
 from django.urls import reverse
 
-from mulin.apps.election.actions import boxes, results
-from mulin.apps.election.forms.day import PrintBallotsForm
-from mulin.apps.election.forms.opening import AnnounceResultForm
+from mulin.apps.election.actions import ballot_boxes, results
+from mulin.apps.election.forms.election_day import PrintBallotsForm
 from mulin.apps.election.forms.people import ProxyForm
+from mulin.apps.election.forms.scheduling import AnnounceResultForm
 from mulin.apps.election.paper import notices, voting
-from mulin.apps.election.paper.frame import ElectionLetterhead
+from mulin.apps.election.paper.page_layout import ElectionLetterhead
 from mulin.core.gate import SYSTEM
 from mulin.engines.tally import Reading
 from tests.apps.election.polls import Poll
@@ -41,7 +41,7 @@ def test_the_form_of_a_proxy_names_its_last_day():
 
 
 def test_the_stubs_run_from_one_to_the_number_printed_in_files_of_two_hundred(town):
-    boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
+    ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
     sheets = frame(town.seven().print(201))
     assert [[one.stub for one in voting.build_election_ballots(sheets, first)] for first in (0, 201, 202)] == [
         [],
@@ -60,7 +60,7 @@ def test_the_posted_list_names_its_length_and_the_last_day_for_objections(world)
 
 def test_the_published_figures_of_a_vote(world):
     poll = Poll(world.committee).representatives(9, 8).seven().print(12)
-    boxes.record_box_opened(issued=8, spoiled=1, left=3, returned=7, **poll.how)
+    ballot_boxes.record_box_opened(issued=8, spoiled=1, left=3, returned=7, **poll.how)
     results.announce_vote_result(**poll.count(["o-ooo--"] * 6 + ["void"]).how)
     (vote,) = Client().get(reverse("election:sums", args=[poll.number])).json()["votes"]
     figures = {

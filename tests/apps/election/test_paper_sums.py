@@ -16,7 +16,7 @@ from django.utils import timezone
 from mulin.apps.election.actions import counting, results
 from mulin.apps.election.models import Election, Seat, Sheet
 from mulin.apps.election.queries import count
-from mulin.apps.election.rules.paper_sums import PaperSums
+from mulin.apps.election.rules.paper_tallies import PaperSums
 from mulin.core.groups.models import Office
 from mulin.core.people import search
 from mulin.core.people.models import Person

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from mulin.apps.election.queries import plan
+from mulin.apps.election.queries import schedule
 from tests.apps.election.states import hang, iso, one_seat_open, open_box, opened, printed, ready, seal, step
 
 
@@ -44,7 +44,7 @@ def with_proxy(**figures):
     ],
 )
 def test_the_day_of_each_step(make, title, day):
-    dates = plan.list_election_dates(make())
+    dates = schedule.list_election_dates(make())
     assert {one.title: str(one.day) for one in dates}.get(title) == day
     assert [one.day for one in dates] == sorted(one.day for one in dates)
 
@@ -58,10 +58,10 @@ def test_the_day_of_each_step(make, title, day):
     ],
 )
 def test_a_notice_is_named_as_missing_from_its_day(title, before, due):
-    assert [title in plan.list_overdue_notices(ready(), iso(day)) for day in (before, due)] == [False, True]
+    assert [title in schedule.list_overdue_notices(ready(), iso(day)) for day in (before, due)] == [False, True]
 
 
 def test_no_notice_is_missing_once_a_box_is_open():
-    assert len(plan.list_overdue_notices(printed(ready()), iso("2026-12-20"))) == 3
+    assert len(schedule.list_overdue_notices(printed(ready()), iso("2026-12-20"))) == 3
     for state in (open_box(seal(printed(ready())), (12, 0, 13, 12)), one_seat_open()):
-        assert plan.list_overdue_notices(state, iso("2026-12-20")) == []
+        assert schedule.list_overdue_notices(state, iso("2026-12-20")) == []

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from mulin.apps.election.rules import preparing
+from mulin.apps.election.rules import preparation
 from mulin.apps.election.rules.state import CandidateState, Notice, Objection
 from mulin.engines.tally import Reading
 from tests.apps.election.states import (
@@ -309,4 +309,4 @@ def test_the_work_is_handed_over_once_and_not_before_election_day():
     assert handed.handed_on == iso(DAY)
     for other in (handed, elected()):
         with refused("没有要移交的"):
-            preparing.apply_work_handed_over(other, {"on": DAY}, moment(DAY))
+            preparation.apply_work_handed_over(other, {"on": DAY}, moment(DAY))

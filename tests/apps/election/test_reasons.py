@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from mulin.apps.election.rules import reasons, voting
+from mulin.apps.election.rules import result_text, voting
 from mulin.engines.tally import Outcome, Reason
 from tests.apps.election.states import (
     counting,
@@ -25,12 +25,12 @@ def test_votes_are_numbered_without_the_recommendation():
     for key in "ABWCD":
         state = step(state, "candidate_checked", key=key)
     state = printed(counting(state, 15))
-    assert [reasons.format_vote_title(state, vote) for vote in state.votes] == [
+    assert [result_text.format_vote_title(state, vote) for vote in state.votes] == [
         "民主推荐",
         "第 1 次投票",
         "第 2 次投票",
     ]
-    assert "不产生当选人" in reasons.describe_valid_vote(state, state.votes[0])[0]
+    assert "不产生当选人" in result_text.describe_valid_vote(state, state.votes[0])[0]
 
 
 @pytest.mark.parametrize(
@@ -45,18 +45,18 @@ def test_votes_are_numbered_without_the_recommendation():
 )
 def test_why_a_vote_is_void(make, why):
     state = make()
-    assert reasons.describe_void_vote(state, state.votes[0]).startswith(why)
+    assert result_text.describe_void_vote(state, state.votes[0]).startswith(why)
 
 
 def test_more_issued_than_voters_is_said_before_the_count_begins():
     state = open_box(seal(printed(ready())), (21, 0, 4, 21))
-    said = reasons.describe_void_vote(state, voting.compute_turnout_and_faults(state, state.running, 20, None))
+    said = result_text.describe_void_vote(state, voting.compute_turnout_and_faults(state, state.running, 20, None))
     assert said == "发出 21 张，比有选举权的 20 位多，这次投票无效。"
 
 
 def test_a_valid_vote_names_the_turnout_and_the_votes_that_it_needed():
     state = voted(one_seat_open(), ["o-"] * 13)
-    (turnout, first), (_turnout, second) = (reasons.describe_valid_vote(state, vote) for vote in state.votes)
+    (turnout, first), (_turnout, second) = (result_text.describe_valid_vote(state, vote) for vote in state.votes)
     assert turnout.startswith("这次投票有效：20 位里至少要 11 位参加，也就是有选举权的人里超过一半")
     assert first.startswith("至少 7 票才能当选：参加投票的人里超过一半赞成")
     assert second.startswith("至少 5 票才能当选：得票多的再选一次")
@@ -73,4 +73,6 @@ def test_a_valid_vote_names_the_turnout_and_the_votes_that_it_needed():
     ],
 )
 def test_what_became_of_a_name(reason, facts, said):
-    assert reasons.describe_candidate_outcome(opened(), Outcome("member", "C", 9, reason, **facts), str.upper) == said
+    assert (
+        result_text.describe_candidate_outcome(opened(), Outcome("member", "C", 9, reason, **facts), str.upper) == said
+    )

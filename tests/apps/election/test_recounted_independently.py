@@ -8,8 +8,8 @@ from collections import Counter
 
 import pytest
 
-from mulin.apps.election.actions import boxes, candidates, contesting, results
-from mulin.apps.election.rules.paper_sums import PaperSums
+from mulin.apps.election.actions import ballot_boxes, candidates, result_objections, results
+from mulin.apps.election.rules.paper_tallies import PaperSums
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.records import checks
 from tests.apps.election.polls import SEVEN, Poll, make_photo
@@ -68,13 +68,13 @@ def count_at_random(poll, chance):
 def take(poll, step, chance):
     state = poll.state
     if step == "recount" and state.counted:
-        contesting.order_recount(vote=chance.choice(state.counted).number, reason="念错", **poll.how)
+        result_objections.order_recount(vote=chance.choice(state.counted).number, reason="念错", **poll.how)
         count_at_random(poll, chance)
     elif step == "annul" and state.decided:
-        contesting.annul_election(reason="贿选", **poll.how)
+        result_objections.annul_election(reason="贿选", **poll.how)
     elif step == "object" and state.counted:
-        contesting.object_to_result(person=None, text="不服", **poll.how)
-        contesting.rule_on_result_objection(
+        result_objections.object_to_result(person=None, text="不服", **poll.how)
+        result_objections.rule_on_result_objection(
             order=len(state.objections) + 1, upheld=False, reason="查无实据", **poll.how
         )
     elif (
@@ -87,9 +87,9 @@ def take(poll, step, chance):
     elif state.open_seats and not state.over:
         poll.print()
         if step == "void":
-            boxes.void_running_vote(reason="印错了", **poll.how)
+            ballot_boxes.void_running_vote(reason="印错了", **poll.how)
         elif step == "too few":
-            boxes.begin_ballot_count(mixed=True, **poll.open(3).how)
+            ballot_boxes.begin_ballot_count(mixed=True, **poll.open(3).how)
         else:
             count_at_random(poll.open(chance.randint(9, 12)), chance)
 

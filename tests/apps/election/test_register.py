@@ -7,10 +7,10 @@ from datetime import timedelta
 
 import pytest
 
-from mulin.apps.election.actions import boxes, opening, results, voters
+from mulin.apps.election.actions import ballot_boxes, results, scheduling, voters
 from mulin.apps.election.models import Custody, Objection, Voter
 from mulin.apps.election.paper import voting
-from mulin.apps.election.paper.frame import ElectionLetterhead
+from mulin.apps.election.paper.page_layout import ElectionLetterhead
 from mulin.core import gate
 from mulin.core.gate import ANONYMOUS, SYSTEM, Viewer
 from mulin.core.groups.models import Group
@@ -42,7 +42,7 @@ def test_nobody_is_on_two_registers(town, world):
             voters.register_voters(people=town.people[:1], ground="resident", **poll.how)
     (left_out,) = voters.register_voters(people=[town.people[0], world.wang], ground="resident", **other.how)
     assert "选民00" in left_out
-    opening.cancel_election(reason="改期", **town.how)
+    scheduling.cancel_election(reason="改期", **town.how)
     assert voters.register_voters(people=town.people[:1], ground="resident", **other.how) == []
 
 
@@ -89,7 +89,7 @@ def test_proxies(town):
 
 def test_an_objection_holds_the_ballots_up_until_its_ruling_hangs(world):
     poll = Poll(world.committee, "residents", days=20).register(hung=0).seven()
-    boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)
+    ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)
     voters.object_to_voter_list(person=world.wang, text="漏了我", **poll.how | {"by": herself(world.wang)})
     assert poll.file.row.due_on == poll.today + timedelta(days=3)
     with pytest.raises(Refusal, match="1 件申诉没有处理"):
@@ -118,9 +118,9 @@ def test_names_open_to_voters_only(world):
 
 def test_stations_and_a_mobile_box(town, world):
     voters.register_voters(people=[world.wang], ground="hukou", **town.how)
-    boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
-    boxes.add_ballot_box(name="三幢", mobile=False, places=[world.door.parent], **town.how)
-    boxes.add_ballot_box(name="上门", mobile=True, **town.how)
+    ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
+    ballot_boxes.add_ballot_box(name="三幢", mobile=False, places=[world.door.parent], **town.how)
+    ballot_boxes.add_ballot_box(name="上门", mobile=True, **town.how)
     voters.assign_mobile_box(voter=town.lines[5], box=3, **town.how)
     town.lines.append(town.row.voters.get(person=world.wang).uuid)
     proxy(town, 0, 12)
@@ -131,19 +131,19 @@ def test_stations_and_a_mobile_box(town, world):
         proxy(town, 1, 2)
     for facts, why in (({"keepers": "甲一、乙二"}, "只写了 2 位"), ({"keepers": "甲一 乙二 丁一"}, "丁一 是候选人")):
         with pytest.raises(Refusal, match=why):
-            boxes.record_box_custody(box=3, seal="A3", **facts, **town.how)
+            ballot_boxes.record_box_custody(box=3, seal="A3", **facts, **town.how)
     figures = {1: (9, 1, 2, 9), 2: (2, 0, 0, 2), 3: (1, 0, 0, 1)}
     for box, papers in figures.items():
         counted = dict(zip(("issued", "spoiled", "left", "returned"), papers, strict=True)) | {"box": box} | town.how
         with pytest.raises(Refusal, match="没有封箱的记录"):
-            boxes.record_box_opened(seal="", **counted)
-        boxes.record_box_custody(box=box, seal=f"A{box}", keepers=THREE, **town.how)
+            ballot_boxes.record_box_opened(seal="", **counted)
+        ballot_boxes.record_box_custody(box=box, seal=f"A{box}", keepers=THREE, **town.how)
         with pytest.raises(Refusal, match="和封箱时记的不一样"):
-            boxes.record_box_opened(seal="B7", **counted)
-        boxes.record_box_opened(seal=f"ａ{box}", **counted)
+            ballot_boxes.record_box_opened(seal="B7", **counted)
+        ballot_boxes.record_box_opened(seal=f"ａ{box}", **counted)
     with pytest.raises(Refusal, match="混匀"):
-        boxes.begin_ballot_count(mixed=False, **town.how)
-    boxes.begin_ballot_count(mixed=True, **town.how)
+        ballot_boxes.begin_ballot_count(mixed=False, **town.how)
+    ballot_boxes.begin_ballot_count(mixed=True, **town.how)
     town.count(["o-oooo-"] * 12)
     results.announce_vote_result(**town.how)
     assert len(town.conclude().elected) == 5
@@ -156,7 +156,7 @@ def test_an_erasure_leaves_the_figures(world):
     poll = Poll(world.committee, "residents").register(hung=0)
     person = poll.people[0]
     voters.object_to_voter_list(person=person, text="名字写错了", **poll.how)
-    opening.cancel_election(reason="改期", **poll.how)
+    scheduling.cancel_election(reason="改期", **poll.how)
     (holding,) = (one for one in personal_data.list_personal_data_stores() if one.name == "election")
     assert [row.text for row in holding.lines(person)] == ["户籍在这里", "名字写错了"]
     assert holding.erase(person, SYSTEM, poll.now).gone == 2
@@ -169,7 +169,7 @@ def test_an_election_and_its_meeting_move_together(world):
     later, meeting = poll.now + timedelta(days=31), poll.row.meeting
     meetings.call_meeting(starts_at=later, room="礼堂", **poll.how | {"number": meeting.thread.number})
     assert (poll.state.starts_at, poll.state.room) == (later, "礼堂")
-    opening.reschedule_election(starts_at=poll.now, room="食堂", **poll.how)
+    scheduling.reschedule_election(starts_at=poll.now, room="食堂", **poll.how)
     meeting.refresh_from_db()
     assert (meeting.starts_at, meeting.room) == (poll.now, "食堂")
     with pytest.raises(Refusal, match="已经在办了"):

@@ -12,10 +12,10 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin import canon
-from mulin.apps.election.actions import candidates, opening
+from mulin.apps.election.actions import candidates, scheduling
 from mulin.apps.election.rules import ballots
-from mulin.apps.election.rules.usual import SHIPPED
-from mulin.core.meetings import defaults, kinds
+from mulin.apps.election.rules.defaults import SHIPPED
+from mulin.core.meetings import procedure_upgrade, rule_kinds
 from mulin.core.meetings.models import ProcedureVersion
 from mulin.core.meetings.queries.procedures import (
     get_procedure_in_force,
@@ -47,7 +47,7 @@ def test_a_running_election_keeps_its_copy_and_the_next_takes_the_new_rules(worl
     assert change(secretary, OWN, "居民会议", list_days=25, margin="each").status_code == 302
     assert running.state.rules == SHIPPED["residents"]
     assert "省选举办法" not in Client().get(f"/elections/{running.number}/").text
-    opening.cancel_election(reason="改期", **running.how)
+    scheduling.cancel_election(reason="改期", **running.how)
     rules = Poll(world.committee, "residents").state.rules
     assert (rules.proxies, rules.void, rules.list_days, rules.margin) == (2, "whole", 25, "each")
     assert get_rules_in_force("residents", running.today, world.yx.path).list_days == 20
@@ -71,9 +71,9 @@ def test_no_meeting_follows_the_rules_of_an_election(office):
     today = timezone.localdate()
     before = list_procedures_in_force(today)
     change(office, STREET, proxies=2)
-    defaults.install_shipped_procedures(using="default")
+    procedure_upgrade.install_shipped_procedures(using="default")
     assert (list_procedures_in_force(today), get_rules_in_force("residents", today).proxies) == (before, 2)
-    assert not SHIPPED.keys() & kinds.MEETING_RULE_KIND.shipped.keys()
+    assert not SHIPPED.keys() & rule_kinds.MEETING_RULE_KIND.shipped.keys()
     with pytest.raises(Refusal, match="没有这个议事规程"):
         get_procedure_in_force("residents", today)
     assert 'href="/procedures/residents/"' in Client().get("/procedures/").text
@@ -115,7 +115,7 @@ def test_stored_versions_move_to_the_procedures_and_back():
     old.bulk_create(old.model(**row) for row in rows)
     run(migration.apply)
     assert [one.facts() for one in list_rule_versions("villagers")] == [one.facts() for one in (second, first, shipped)]
-    assert first in list_app_rules_in_force(kinds.get_rule_kind("villagers"), date(2026, 5, 31))
+    assert first in list_app_rules_in_force(rule_kinds.get_rule_kind("villagers"), date(2026, 5, 31))
     assert ProcedureVersion.objects.get(starts_on=first.starts_on, code="villagers").ends_on == date(2026, 5, 31)
     run(migration.unapply)
     back, left = list(old.order_by("starts_on").values(*rows[0])), ProcedureVersion.objects.count()

@@ -7,7 +7,7 @@ from uuid import uuid4
 import pytest
 from django.urls import reverse
 
-from mulin.apps.election.actions import boxes, opening, results, voters
+from mulin.apps.election.actions import ballot_boxes, results, scheduling, voters
 from mulin.core.access.models import Look
 from tests.apps.election.polls import Poll
 from tests.browsers import signed_in
@@ -35,11 +35,11 @@ def test_the_record_names_the_next_step_from_the_empty_list_to_the_handover(worl
     for label, advance in (
         ("办理选民名单", lambda: poll.register(hung=21)),
         ("确定候选人", poll.seven),
-        ("新增投票站或流动票箱", lambda: boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)),
+        ("新增投票站或流动票箱", lambda: ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)),
         ("确定选票", lambda: poll.print(12)),
-        ("登记封箱或交接", lambda: boxes.record_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.how)),
+        ("登记封箱或交接", lambda: ballot_boxes.record_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.how)),
         ("登记开箱票数", lambda: poll.open(12, seal="7")),
-        ("确认票数", lambda: boxes.begin_ballot_count(mixed=True, **poll.how)),
+        ("确认票数", lambda: ballot_boxes.begin_ballot_count(mixed=True, **poll.how)),
         ("设置计票桌", lambda: poll.count(["o-oooo-"] * 12)),
         ("公布票数", lambda: results.announce_vote_result(**poll.how)),
         ("确认新班子上任", poll.conclude),
@@ -52,7 +52,7 @@ def test_the_record_names_the_next_step_from_the_empty_list_to_the_handover(worl
 
 
 def test_a_cancelled_election_gives_its_reason_and_offers_nothing(town, office):
-    opening.cancel_election(reason="台风", **town.how)
+    scheduling.cancel_election(reason="台风", **town.how)
     page = office.get(address(town, "keep")).text
     assert ("台风" in page, "?do=" in page) == (True, False)
     assert read_rows(office.get(reverse("election:desk"), {"phase": "preparing"}).text) == []

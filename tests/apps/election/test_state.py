@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from mulin.apps.election.rules import fold
-from mulin.apps.election.rules.usual import SHIPPED
+from mulin.apps.election.rules.defaults import SHIPPED
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 from tests.apps.election.states import (

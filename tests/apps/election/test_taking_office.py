@@ -7,17 +7,17 @@ from datetime import timedelta
 
 import pytest
 
-from mulin.apps.election.actions import boxes, candidates, opening, results
+from mulin.apps.election.actions import ballot_boxes, candidates, results, scheduling
 from mulin.apps.election.paper import voting
-from mulin.apps.election.paper.frame import ElectionLetterhead
-from mulin.apps.election.rules.usual import SHIPPED
+from mulin.apps.election.paper.page_layout import ElectionLetterhead
+from mulin.apps.election.rules.defaults import SHIPPED
 from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.groups.actions import add_group_member, appoint_without_overlap, create_group
 from mulin.core.groups.models import Office
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
-from mulin.core.records import checks, owed
+from mulin.core.records import checks, tasks
 from mulin.core.refusals import Refusal
 from mulin.engines import typeset
 from mulin.engines.tally import Reading
@@ -119,7 +119,7 @@ def test_a_branch_goes_from_its_members_through_blank_recommendations_to_approve
     office.post(follow("确认新班子上任"), {"where": "公告栏", "approved_by": "街道党工委 3 号"})
     assert (poll.state.approved_by, list(checks.run_integrity_checks())) == ("街道党工委 3 号", [])
 
-    kind = next(one for one in owed.list_task_types() if one.name == "election.login")
+    kind = next(one for one in tasks.list_task_types() if one.name == "election.login")
     steward = Viewer(ref="login:steward", grants=(Grant("access.manage", "BG/"),))
     Login.objects.create(username="ding", display_name="丁一", kind="staff", created_at=NOON)
     assert sorted(one.name for one in kind.rows(steward, poll.now)) == ["冯三", "刘四"]
@@ -141,7 +141,7 @@ def test_somebody_outside_the_branch_takes_no_office_in_it(world, branch):
 def nominating(world, monkeypatch):
     def begin(way):
         rules = replace(SHIPPED["representatives"], nomination=way)
-        monkeypatch.setattr(opening, "get_rules_in_force", lambda *_where: rules)
+        monkeypatch.setattr(scheduling, "get_rules_in_force", lambda *_where: rules)
         return Poll(world.committee).representatives()
 
     return begin
@@ -149,7 +149,7 @@ def nominating(world, monkeypatch):
 
 def test_nomination_by_vote_needs_its_turnout_and_passes_nobody_over(nominating):
     poll = nominating("vote")
-    boxes.begin_ballot_count(mixed=True, **poll.print().open(20).how)
+    ballot_boxes.begin_ballot_count(mixed=True, **poll.print().open(20).how)
     assert poll.state.votes[0].phase == "void"
     poll.vote([written("", head="丁一")] * 25 + [written("", head="王二")] * 16)
     with pytest.raises(Refusal, match="得票更多的人没有审查"):
@@ -174,6 +174,7 @@ def test_the_office_sets_the_way_of_nomination_from_a_day_on(world):
     fields = {one.name: one.value() for one in form if one.value() is not None}
     assert office.post(url, fields | {"nomination": "vote", "starts_on": day, "source": "本省办法"}).status_code == 302
     found = [
-        opening.get_rules_in_force("villagers", one, world.gh.path).nomination for one in (day - timedelta(days=1), day)
+        scheduling.get_rules_in_force("villagers", one, world.gh.path).nomination
+        for one in (day - timedelta(days=1), day)
     ]
     assert found == ["named", "vote"]

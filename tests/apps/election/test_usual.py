@@ -9,9 +9,9 @@ from datetime import date
 import pytest
 from django.core.exceptions import ValidationError
 
-from mulin.apps.election.rules import wording
-from mulin.apps.election.rules.usual import SHIPPED, parse_election_rules
-from mulin.core.meetings import kinds
+from mulin.apps.election.rules import rules_text
+from mulin.apps.election.rules.defaults import SHIPPED, parse_election_rules
+from mulin.core.meetings import rule_kinds
 from mulin.engines.tally import Share
 
 CODES = ("residents", "households", "representatives", "villagers", "party")
@@ -95,7 +95,7 @@ def test_rules_are_read_back_from_an_entry_with_their_sources(code):
     ],
 )
 def test_each_figure_in_words(code, name, words):
-    assert {one.name: one.words for one in wording.list_rule_figures(SHIPPED[code])}.get(name) == words
+    assert {one.name: one.words for one in rules_text.list_rule_figures(SHIPPED[code])}.get(name) == words
 
 
 @pytest.mark.parametrize(
@@ -108,7 +108,7 @@ def test_each_figure_in_words(code, name, words):
     ],
 )
 def test_each_figure_names_its_source(code, name, local, expected):
-    figure = wording.get_rule_figure(replace(SHIPPED[code], sources={**SHIPPED[code].sources, **local}), name)
+    figure = rules_text.get_rule_figure(replace(SHIPPED[code], sources={**SHIPPED[code].sources, **local}), name)
     assert (figure.source, figure.checked, figure.since) == expected
 
 
@@ -116,7 +116,7 @@ def test_each_figure_names_its_source(code, name, local, expected):
     ("name", "allowed", "laxer"), [("list_days", (20, 21), 19), ("objection_days", (5, 6), 4), ("proxies", (3, 2), 4)]
 )
 def test_a_place_may_only_be_stricter_than_the_law(name, allowed, laxer):
-    judge = kinds.get_rule_kind("residents").laxer
+    judge = rule_kinds.get_rule_kind("residents").laxer
     assert [judge(SHIPPED["residents"], name, value) for value in (*allowed, laxer)] == [False, False, True]
 
 
@@ -131,7 +131,7 @@ def test_a_place_may_only_be_stricter_than_the_law(name, allowed, laxer):
     ],
 )
 def test_the_range_in_which_a_place_sets_a_figure(name, least, most):
-    field = kinds.get_rule_kind("residents").fields(SHIPPED["residents"])[name]
+    field = rule_kinds.get_rule_kind("residents").fields(SHIPPED["residents"])[name]
     assert [field.clean(str(value)) for value in (least, most)] == [least, most]
     for value in (least - 1, most + 1):
         with pytest.raises(ValidationError):

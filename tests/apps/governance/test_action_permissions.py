@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date
 from functools import partial
 
-from mulin.apps.governance.actions import demands, mandates, reviews
+from mulin.apps.governance.actions import appraisals, demands, mandates
 from mulin.apps.governance.models import Demand
 from mulin.core.groups.actions import appoint_to_office
 from mulin.core.meetings import actions as meetings
@@ -49,7 +49,7 @@ def test_demanding_a_meeting(s: Scene) -> None:
         mandates.record_mandate: "meeting.call",
         mandates.classify_item_with_mandate: "meeting.call",
         mandates.end_mandate: "meeting.call",
-        reviews.record_committee_ratings: "meeting.call but not rated",
+        appraisals.record_committee_ratings: "meeting.call but not rated",
     }
 )
 def test_mandates_and_ratings(s: Scene) -> None:
@@ -66,4 +66,4 @@ def test_mandates_and_ratings(s: Scene) -> None:
     chair = supervisor(place)
     sitting = Sitting(place, "yearly_appraisal", "representative", 5, s.wait(days=16)).open(chair)
     votes = dict.fromkeys(sitting.row.roll.filter(capacity="committee"), (3, 0, 0))
-    do(reviews.record_committee_ratings, number=sitting.number, votes=votes)
+    do(appraisals.record_committee_ratings, number=sitting.number, votes=votes)

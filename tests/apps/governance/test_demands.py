@@ -17,7 +17,7 @@ from mulin.core.meetings import actions as meetings
 from mulin.core.notifications.models import Notification
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
-from mulin.core.records import checks, owed
+from mulin.core.records import checks, tasks
 from mulin.core.refusals import Refusal
 from tests.apps.governance.bodies import ACTING, herself, person, serve
 from tests.core.nouns import NOW, client, group, later, viewer
@@ -43,7 +43,7 @@ def missing():
 
 
 def waits(town):
-    return any(task.kind.name == "governance.demanded" for task in owed.list_open_tasks(town.secretary, now=NOW))
+    return any(task.kind.name == "governance.demanded" for task in tasks.list_open_tasks(town.secretary, now=NOW))
 
 
 def test_enough_signatures_bring_a_meeting_that_cancelling_does_not_remove(town, people):

@@ -8,11 +8,11 @@ from datetime import date
 import pytest
 from django.urls import reverse
 
-from mulin.apps.governance.actions import reviews
+from mulin.apps.governance.actions import appraisals
 from mulin.apps.governance.models import Rating
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.actions.procedures import create_procedure_version, override_procedure_locally
-from mulin.core.records import owed
+from mulin.core.records import tasks as records_tasks
 from mulin.core.refusals import Refusal
 from tests.apps.governance.bodies import Sitting, person, serve, supervisor
 from tests.core.nouns import NOW, TODAY, client, later, viewer
@@ -25,11 +25,11 @@ def appraisal(town, chair, days=0):
 
 
 def rate(sitting, votes, **more):
-    reviews.record_committee_ratings(votes={sitting.row.roll.get(capacity="committee"): votes}, **sitting.how | more)
+    appraisals.record_committee_ratings(votes={sitting.row.roll.get(capacity="committee"): votes}, **sitting.how | more)
 
 
 def due(by, now=NOW):
-    tasks = [one for one in owed.list_open_tasks(by, now=now) if one.kind.name.startswith("governance.")]
+    tasks = [one for one in records_tasks.list_open_tasks(by, now=now) if one.kind.name.startswith("governance.")]
     return {one.kind.name.removeprefix("governance."): one.due for one in tasks}
 
 
@@ -38,7 +38,7 @@ def test_only_two_unfit_grades_in_a_row_end_the_office(town):
     for days, votes in ((-300, UNFIT), (-200, HALF_UNFIT), (-100, UNFIT)):
         rate(appraisal(town, chair, days), votes)
     last = appraisal(town, chair)
-    with pytest.raises(reviews.EndsOffice):
+    with pytest.raises(appraisals.EndsOffice):
         rate(last, UNFIT)
     rate(last, UNFIT, confirmed=True)
     town.head.refresh_from_db()
@@ -124,7 +124,7 @@ def test_the_correction_form_keeps_votes_with_their_member_when_the_list_has_cha
         lines=[meetings.NewRollLine("committee", name=name) for name in ("王委员", "李委员")], **sitting.how
     )
     head, first, second = sitting.row.roll.filter(capacity="committee").order_by("pk")
-    reviews.record_committee_ratings(votes={head: (6, 0, 0), first: (1, 2, 3), second: (5, 1, 0)}, **sitting.how)
+    appraisals.record_committee_ratings(votes={head: (6, 0, 0), first: (1, 2, 3), second: (5, 1, 0)}, **sitting.how)
     meetings.remove_from_roll(listed=first.uuid, **sitting.how)
     form = client("secretary", town.gh).get(reverse("governance:rate", args=[sitting.number])).context["form"]
     assert [form.initial[f"{second.uuid}-{grade}"] for grade in ("fit", "fair", "unfit")] == [5, 1, 0]

@@ -11,15 +11,15 @@ from django.core.exceptions import ValidationError
 from django.test import Client
 
 from mulin.apps.deliberation import actions as floor
-from mulin.apps.deliberation.queries.comers import find_people_to_sign_in
-from mulin.core.meetings import actions, defaults, queries
+from mulin.apps.deliberation.queries.sign_in_search import find_people_to_sign_in
+from mulin.core.meetings import actions, procedure_upgrade, queries
 from mulin.core.meetings.actions.convening import CallDetails
 from mulin.core.meetings.actions.procedures import create_procedure_version
-from mulin.core.meetings.forms.calling import AreaField
+from mulin.core.meetings.forms.scheduling import AreaField
 from mulin.core.meetings.models import ProcedureVersion
 from mulin.core.meetings.queries.procedures import build_procedure_columns, get_procedure_in_force
 from mulin.core.meetings.rules import ChannelCount, compute_headcount_at
-from mulin.core.meetings.rules.usual import SHIPPED
+from mulin.core.meetings.rules.shipped_procedures import SHIPPED
 from mulin.core.refusals import Refusal
 from tests.apps.governance.bodies import ACTING, Sitting, person
 from tests.core.nouns import NOW, TODAY, client, later, viewer
@@ -100,7 +100,7 @@ def test_meetings_keep_their_rules_through_an_upgrade_and_a_local_change(town):
     ProcedureVersion.objects.filter(code="assembly").update(**build_procedure_columns(old))
     sitting = Sitting(town.gh, "assembly", "resident", 2)
     with time_machine.travel(NOW):
-        defaults.install_shipped_procedures(using="default")
+        procedure_upgrade.install_shipped_procedures(using="default")
     assert get_procedure_in_force("assembly", TODAY).posting_days == 15
     local = {
         "code": "assembly",

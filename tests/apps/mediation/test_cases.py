@@ -15,7 +15,8 @@ from mulin.core.meetings import actions as meetings
 from mulin.core.notifications.models import Notification
 from mulin.core.people import personal_data
 from mulin.core.people.actions import record_departure, undo_departure
-from mulin.core.records import checks, owed
+from mulin.core.records import checks
+from mulin.core.records import tasks as records_tasks
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.apps.governance.bodies import ACTING, herself, person
@@ -55,7 +56,9 @@ def drafted(how, answer="private"):
 
 
 def due(how):
-    return [task.due for task in owed.list_open_tasks(how["by"], now=NOW) if task.kind.name == "mediation.next"]
+    return [
+        task.due for task in records_tasks.list_open_tasks(how["by"], now=NOW) if task.kind.name == "mediation.next"
+    ]
 
 
 def test_the_file_closes_only_after_each_party_has_a_copy(how, wang):
@@ -135,7 +138,7 @@ def test_a_public_sitting_needs_and_follows_everybodys_yes(how):
 
 def test_when_a_party_is_gone_the_mediator_has_a_task_and_the_other_is_warned_of_the_sitting(town, wang):
     def tasks():
-        return [task.text for task in owed.list_open_tasks(town.secretary, now=NOW, only="mediation.gone")]
+        return [task.text for task in records_tasks.list_open_tasks(town.secretary, now=NOW, only="mediation.gone")]
 
     li, acting = person("李建国", town.door, phone="00000001002"), {"by": town.secretary, "now": NOW}
     case = actions.open_mediation_case(place=town.gh, first=wang, second=li, text="楼上漏水", mediator="老和", **acting)
@@ -253,7 +256,7 @@ def test_a_party_without_a_telephone_is_a_task_when_the_sitting_moves_and_become
         ring_everybody(NOW)
         meetings.call_meeting(starts_at=NOW + timedelta(days=9), room=place, **sitting)
         assert f"在{place}开“协调会”" in dict(read_call_list(town.secretary, NOW))["装修公司"]
-    tasks = owed.list_open_tasks(town.secretary, now=NOW, only="notifications.unreachable")
+    tasks = records_tasks.list_open_tasks(town.secretary, now=NOW, only="notifications.unreachable")
     assert [task.text for task in tasks] == [""]
     assert not Notification.objects.filter(text__contains="装修公司").exists()
     assert Party.objects.get(order=2).person is None

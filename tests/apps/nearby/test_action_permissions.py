@@ -7,9 +7,19 @@ from functools import partial
 
 from django.core.files.base import ContentFile
 
-from mulin.apps.nearby.actions import coming, errands, facilities, map_files, marks, positions, reports, siting, ways
+from mulin.apps.nearby.actions import (
+    errands,
+    error_reports,
+    facilities,
+    home_services,
+    map_corrections,
+    map_files,
+    path_network,
+    positions,
+    siting,
+)
 from mulin.apps.nearby.models import Errand, MapFile, Picture
-from mulin.apps.nearby.rules.rooms import MAY, ROOMS, RoomPlanQuestion
+from mulin.apps.nearby.rules.room_plans import MAY, ROOMS, RoomPlanQuestion
 from mulin.apps.nearby.rules.siting import FOUND, SitingQuestion
 from mulin.core.places.models import EditKind, Facility, Survey
 from mulin.core.records.models import Thread
@@ -21,7 +31,7 @@ from tests.world import photo
 
 EDITOR = "map.edit"
 UNCHECKED = {
-    reports.report_facility_error: Open("anybody may say that a facility is not as listed; a worker then looks")
+    error_reports.report_facility_error: Open("anybody may say that a facility is not as listed; a worker then looks")
 }
 
 
@@ -38,9 +48,9 @@ UNCHECKED = {
         errands.remove_errand: EDITOR,
         errands.add_facility_photo: EDITOR,
         errands.remove_facility_photo: EDITOR,
-        reports.record_facility_check: EDITOR,
-        coming.add_home_service: EDITOR,
-        coming.end_home_service: EDITOR,
+        error_reports.record_facility_check: EDITOR,
+        home_services.add_home_service: EDITOR,
+        home_services.end_home_service: EDITOR,
     }
 )
 def test_facilities(s: Scene) -> None:
@@ -54,7 +64,7 @@ def test_facilities(s: Scene) -> None:
     do(errands.remove_errand, errand=Errand.objects.get())
     do(errands.add_facility_photo, facility=facility, data=photo(), caption="门口")
     do(errands.remove_facility_photo, picture=Picture.objects.get())
-    do(reports.record_facility_check, facility=facility, right=True)
+    do(error_reports.record_facility_check, facility=facility, right=True)
     do(facilities.close_facility, facility=facility)
     do(facilities.reopen_facility, facility=facility)
     moved = {"said": replace(said, place_path=s.world.yx.path), "allowed": "map.edit and map.edit elsewhere"}
@@ -63,16 +73,16 @@ def test_facilities(s: Scene) -> None:
     market = Facility(need="market", name="菜场", place_path=path, starts_on=s.today, **town.at(400))
     do(facilities.import_facilities, rows=[market], source="地图", place_path=path)
     do(
-        coming.end_home_service,
-        row=do(coming.add_home_service, place=s.world.gh, name="王师傅", does="上门理发", source="本人说的"),
+        home_services.end_home_service,
+        row=do(home_services.add_home_service, place=s.world.gh, name="王师傅", does="上门理发", source="本人说的"),
     )
 
 
 @who_may(
     {
-        ways.save_walking_network: EDITOR,
-        marks.add_map_correction: EDITOR,
-        marks.end_map_correction: EDITOR,
+        path_network.save_walking_network: EDITOR,
+        map_corrections.add_map_correction: EDITOR,
+        map_corrections.end_map_correction: EDITOR,
         siting.request_siting_study: EDITOR,
         siting.request_room_plan: EDITOR,
         siting.publish_study: "meeting.call",
@@ -82,11 +92,13 @@ def test_ways_and_studies(s: Scene) -> None:
     do, place, point = partial(s.do, by=s.worker), s.world.gh, tuple(town.at(600).values())
     corners = [{"id": n, "lon7": town.LON + n * 600 * town.METRE, "lat7": town.LAT} for n in (1, 2)]
     raw = reach.from_tables(corners, [{"points": [1, 2], "name": "桂花路"}])
-    do(ways.save_walking_network, raw=raw, source="走过一遍", credit="", place=place)
+    do(path_network.save_walking_network, raw=raw, source="走过一遍", credit="", place=place)
     town.build(place)
     do(
-        marks.end_map_correction,
-        row=do(marks.add_map_correction, kind=EditKind.GATE, points=[point], place_path=place.path, source="看过"),
+        map_corrections.end_map_correction,
+        row=do(
+            map_corrections.add_map_correction, kind=EditKind.GATE, points=[point], place_path=place.path, source="看过"
+        ),
     )
     do(siting.request_siting_study, asked=SitingQuestion("pharmacy"), place=place)
     study = do(

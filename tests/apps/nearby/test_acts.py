@@ -10,14 +10,14 @@ from django.http import Http404
 
 from mulin.apps.nearby import checks as own_checks
 from mulin.apps.nearby import entry_text
-from mulin.apps.nearby.actions import coming, errands, facilities, marks, reports
+from mulin.apps.nearby.actions import errands, error_reports, facilities, home_services, map_corrections
 from mulin.apps.nearby.actions.facilities import FacilityDetails, compute_facility_version
 from mulin.apps.nearby.models import HomeService, Report
-from mulin.apps.nearby.queries import circle
+from mulin.apps.nearby.queries import walking_times
 from mulin.core.gate import ANONYMOUS
 from mulin.core.people import personal_data
 from mulin.core.places.models import Facility, Place
-from mulin.core.places.walking import load_walking_map
+from mulin.core.places.walking_network import load_walking_map
 from mulin.core.records.models import Entry, Thread
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Changed, Refusal
@@ -40,7 +40,9 @@ def world() -> World:
 def minutes(need: str, pace: str = "old", days: int = 0) -> int | None:
     known = load_walking_map(later(days=days))
     assert known
-    found = circle.list_nearest_facilities(circle.compute_walking_times(known, pace), known.number["BG/GH/3/"])
+    found = walking_times.list_nearest_facilities(
+        walking_times.compute_walking_times(known, pace), known.number["BG/GH/3/"]
+    )
     return next((one.minutes for one in found if one.need.code == need and one.facility), None)
 
 
@@ -84,13 +86,15 @@ def test_the_map_is_changed_by_those_who_work_there(world: World) -> None:
         with pytest.raises(Http404):
             facilities.close_facility(facility=shop, by=by, now=NOON)
         with pytest.raises(Http404):
-            marks.add_map_correction(kind="closed", points=[(1, 1)], place_path="BG/GH/", source="x", by=by, now=NOON)
+            map_corrections.add_map_correction(
+                kind="closed", points=[(1, 1)], place_path="BG/GH/", source="x", by=by, now=NOON
+            )
 
 
 def test_what_is_marked_on_the_ways_counts_at_once_and_can_be_taken_off(world: World) -> None:
     assert minutes("pharmacy", "wheelchair") is None
     stairs = town.at(600, 20)
-    ramp = marks.add_map_correction(
+    ramp = map_corrections.add_map_correction(
         kind="ramp",
         points=[(stairs["lon_e7"], stairs["lat_e7"])],
         place_path="BG/GH/",
@@ -99,8 +103,8 @@ def test_what_is_marked_on_the_ways_counts_at_once_and_can_be_taken_off(world: W
         now=NOON,
     )
     assert minutes("pharmacy", "wheelchair") == 4
-    marks.end_map_correction(row=ramp, by=world.worker, now=later(days=1))
-    marks.end_map_correction(row=ramp, by=world.worker, now=later(days=1))
+    map_corrections.end_map_correction(row=ramp, by=world.worker, now=later(days=1))
+    map_corrections.end_map_correction(row=ramp, by=world.worker, now=later(days=1))
     assert (minutes("pharmacy", "wheelchair"), minutes("pharmacy", "wheelchair", days=1)) == (4, None)
     assert told() == ["路上标了：台阶边上有坡道", "路上去掉了：台阶边上有坡道"]
 
@@ -108,12 +112,12 @@ def test_what_is_marked_on_the_ways_counts_at_once_and_can_be_taken_off(world: W
 def test_what_somebody_noticed_is_looked_at_and_her_words_go(world: World) -> None:
     shop = Facility.objects.get(need="market")
     for _twice in range(2):
-        reports.report_facility_error(facility=shop, what="closed", words="", by=ANONYMOUS, now=NOON)
-    reports.report_facility_error(facility=shop, what="hours", words="中午也关门", by=ANONYMOUS, now=NOON)
+        error_reports.report_facility_error(facility=shop, what="closed", words="", by=ANONYMOUS, now=NOON)
+    error_reports.report_facility_error(facility=shop, what="hours", words="中午也关门", by=ANONYMOUS, now=NOON)
     assert Report.objects.count() == 2
     with pytest.raises(Http404):
-        reports.record_facility_check(facility=shop, right=True, by=world.stranger, now=NOON)
-    reports.record_facility_check(facility=shop, right=False, by=world.worker, now=later(days=1))
+        error_reports.record_facility_check(facility=shop, right=True, by=world.stranger, now=NOON)
+    error_reports.record_facility_check(facility=shop, right=False, by=world.worker, now=later(days=1))
     assert set(Report.objects.values_list("right", "words")) == {(False, "")}
     assert told()[-1] == "去看了桂花菜场，不是这样"
     assert "中午也关门" not in "".join(Entry.objects.values_list("payload", flat=True))
@@ -129,7 +133,7 @@ def test_errands_are_listed_with_their_papers(world: World) -> None:
 
 
 def test_who_comes_to_the_house_is_found_and_forgotten_by_her_number(world: World) -> None:
-    row = coming.add_home_service(
+    row = home_services.add_home_service(
         place=Place.objects.get(path="BG/GH/"),
         name="王师傅",
         does="理发",

@@ -8,10 +8,10 @@ import pytest
 from django.test import Client
 from django.urls import reverse
 
-from mulin.apps.nearby.queries import circle
+from mulin.apps.nearby.queries import walking_times
 from mulin.apps.nearby.rules.directions import describe_route_steps
 from mulin.core.places.models import Place
-from mulin.core.places.walking import WalkingMap, load_walking_map
+from mulin.core.places.walking_network import WalkingMap, load_walking_map
 from tests import town
 from tests.queries import no_query_per_row
 from tests.world import NOON, build
@@ -32,8 +32,8 @@ def here() -> WalkingMap:
 
 def minutes(pace: str, **when: object) -> dict[str, int]:
     """Code of every need that is reached -> minutes."""
-    known = circle.compute_walking_times(here(), pace, **when)  # type: ignore[arg-type]
-    found = circle.list_nearest_facilities(known, here().number["BG/GH/3/"])
+    known = walking_times.compute_walking_times(here(), pace, **when)  # type: ignore[arg-type]
+    found = walking_times.list_nearest_facilities(known, here().number["BG/GH/3/"])
     return {one.need.code: one.minutes for one in found if one.facility}
 
 
@@ -55,10 +55,12 @@ def test_only_what_is_open_counts_when_asked(home: Place) -> None:
 
 def test_the_way_is_told_as_a_neighbour_would(home: Place) -> None:
     number = here().number[home.path]
-    way = circle.find_route_to_need(circle.compute_walking_times(here(), "old"), number, "pharmacy")
+    way = walking_times.find_route_to_need(walking_times.compute_walking_times(here(), "old"), number, "pharmacy")
     assert way
     assert describe_route_steps(way.route.legs) == ["沿桂花路走 100 米", "左转，走台阶 40 米", "右转，沿台上弄走 20 米"]
-    stopped = circle.find_route_to_need(circle.compute_walking_times(here(), "wheelchair"), number, "pharmacy")
+    stopped = walking_times.find_route_to_need(
+        walking_times.compute_walking_times(here(), "wheelchair"), number, "pharmacy"
+    )
     assert stopped
     assert stopped.facility is None
     assert "有台阶，没有坡道" in stopped.route.sentence

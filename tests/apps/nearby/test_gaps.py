@@ -6,12 +6,12 @@ import numpy as np
 import pytest
 from django.core.cache import cache
 
-from mulin.apps.nearby.queries import circle, gates, people
-from mulin.apps.nearby.queries.circle import WalkingTimes
+from mulin.apps.nearby.queries import population, walking_times, wall_gates
+from mulin.apps.nearby.queries.coverage import compute_community_coverage, compute_coverage, count_reachable_needs
 from mulin.apps.nearby.queries.gaps import compute_need_shortfalls, find_service_gaps
-from mulin.apps.nearby.queries.standing import compute_community_coverage, compute_coverage, count_reachable_needs
-from mulin.core.places import walking
-from mulin.core.places.walking import load_walking_map
+from mulin.apps.nearby.queries.walking_times import WalkingTimes
+from mulin.core.places import walking_network
+from mulin.core.places.walking_network import load_walking_map
 from tests import town
 from tests.world import NOON, build
 
@@ -25,11 +25,11 @@ def known() -> WalkingTimes:
     town.build(build().gh)
     found = load_walking_map(NOON)
     assert found
-    return circle.compute_walking_times(found, "wheelchair")
+    return walking_times.compute_walking_times(found, "wheelchair")
 
 
 def test_everybody_is_counted_once(known: WalkingTimes) -> None:
-    mine = people.count_residents_by_building(known.ground, NOON)
+    mine = population.count_residents_by_building(known.ground, NOON)
     assert mine.sum() == 2
     told = {lack.need.code: (lack.people, lack.total) for lack in compute_need_shortfalls(known, mine, ["BG/GH/"])}
     assert told["market"] == (0, 2)
@@ -38,37 +38,37 @@ def test_everybody_is_counted_once(known: WalkingTimes) -> None:
 
 
 def test_a_way_round_the_stairs_would_help_both(known: WalkingTimes) -> None:
-    mine = people.count_residents_by_building(known.ground, NOON)
+    mine = population.count_residents_by_building(known.ground, NOON)
     (gap,) = find_service_gaps(known, mine, ["BG/GH/"], "pharmacy")
     assert (gap.part, gap.people, gap.old, gap.nearest, gap.straight_m) == ("BG/GH/", 2, 1, None, 125)
-    gate = gates.simulate_new_gate(known, mine, gap, "pharmacy")
+    gate = wall_gates.simulate_new_gate(known, mine, gap, "pharmacy")
     assert gate
     assert (gate.people, gate.gains) == (2, 2)
     (far,) = find_service_gaps(known, mine, ["BG/GH/"], "clinic")
-    assert gates.simulate_new_gate(known, mine, far, "clinic") is None
+    assert wall_gates.simulate_new_gate(known, mine, far, "clinic") is None
 
 
 def test_what_a_gate_promises_is_what_it_brings(known: WalkingTimes) -> None:
     """The trial and the map with the path drawn on it agree."""
-    mine = people.count_residents_by_building(known.ground, NOON)
+    mine = population.count_residents_by_building(known.ground, NOON)
     (gap,) = find_service_gaps(known, mine, ["BG/GH/"], "pharmacy")
-    gate = gates.simulate_new_gate(known, mine, gap, "pharmacy")
+    gate = wall_gates.simulate_new_gate(known, mine, gap, "pharmacy")
     assert gate
     ends = [known.ground.doors.take([gate.building]), known.ground.places.take([gate.facility])]
     course = [[int(end.lon7[0]), int(end.lat7[0])] for end in ends]
-    walking.WayEdit.objects.create(
+    walking_network.WayEdit.objects.create(
         kind="path", place_path="BG/GH/", points=str(course), source="试", starts_on=NOON.date(), set_at=NOON
     )
-    walking.invalidate_walking_map()
+    walking_network.invalidate_walking_map()
     after = load_walking_map(NOON)
     assert after
-    again = circle.compute_walking_times(after, "wheelchair")
+    again = walking_times.compute_walking_times(after, "wheelchair")
     served = [need.code for need in after.needs].index("pharmacy")
     assert 0 < again.doors[0][after.number["BG/GH/3/"], served] <= 600
 
 
 def test_needs_for_one_person_are_two_whole_numbers(known: WalkingTimes) -> None:
-    mine = people.count_residents_by_building(known.ground, NOON).sum(axis=1)
+    mine = population.count_residents_by_building(known.ground, NOON).sum(axis=1)
     served = count_reachable_needs(known)
     whole = compute_coverage(served, mine)
     assert (whole.needs, whole.people, whole.text) == (2, 2, "1.0")

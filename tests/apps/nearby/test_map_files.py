@@ -20,7 +20,7 @@ from django.utils import timezone
 from mulin.apps.nearby.models import MapFile
 from mulin.core import storage
 from mulin.core.jobs.running import run_next_job
-from mulin.core.places import walking
+from mulin.core.places import walking_network
 from mulin.core.places.models import Place, Survey
 from mulin.core.records import checks
 from mulin.project.imports import staging
@@ -50,7 +50,7 @@ def world() -> World:
     cache.clear()
     made = build()
     Place.objects.update(lat_e7=None, lon_e7=None)
-    walking.invalidate_walking_map()
+    walking_network.invalidate_walking_map()
     return made
 
 
@@ -76,20 +76,20 @@ def address() -> str:
 
 
 def list_roads() -> list[str]:
-    raw = walking.deserialize_walking_network(bytes(MapFile.objects.latest("pk").data))
+    raw = walking_network.deserialize_walking_network(bytes(MapFile.objects.latest("pk").data))
     return [raw.names[at] for at in raw.name]
 
 
 def test_a_map_counts_only_after_its_preview_and_can_be_taken_back(office: Client) -> None:
     assert "/jobs/" in upload(office, SMALL)["Location"]
-    assert ("东湖路" in office.get(address()).text, walking.load_walking_map(timezone.now())) == (True, None)
+    assert ("东湖路" in office.get(address()).text, walking_network.load_walking_map(timezone.now())) == (True, None)
     assert office.post(address(), {"do": "adopt", "seen": "0"}).status_code == 422, "not the preview she saw"
     for _press in range(2):
         assert office.post(address(), {"do": "adopt", "seen": "1"}).status_code == 302
-    assert walking.load_walking_map(timezone.now()).credit == "© OpenStreetMap contributors"
+    assert walking_network.load_walking_map(timezone.now()).credit == "© OpenStreetMap contributors"
     taken_back = {"do": "take_back", "seen": Survey.objects.get().pk}
     assert [office.post(reverse("nearby:maps"), taken_back).status_code for _press in range(2)] == [302, 422]
-    assert walking.load_walking_map(timezone.now()) is None
+    assert walking_network.load_walking_map(timezone.now()) is None
     assert not list(checks.run_integrity_checks())
 
 

@@ -1,7 +1,7 @@
 """Who sees home services, what residents noticed, and studies of where to build."""
 
 from mulin.apps.nearby.models import HomeService, MapFile, Report, Study
-from mulin.apps.nearby.queries import quality
+from mulin.apps.nearby.queries import map_quality
 from mulin.core.places.models import Place
 from mulin.core.records.models import Thread
 from tests.access.tables import access_table
@@ -67,7 +67,7 @@ def test_study(town):
     query: buildings_without_a_point
         any     STAFF
     """,
-    buildings_without_a_point=quality.list_unplaced_buildings,
+    buildings_without_a_point=map_quality.list_unplaced_buildings,
 )
 def test_gaps_of_the_map(town):
     return {"building": town.building}

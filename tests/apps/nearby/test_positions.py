@@ -7,7 +7,7 @@ from django.core.cache import cache
 from django.test import Client
 from django.urls import reverse
 
-from mulin.core.places import walking
+from mulin.core.places import walking_network
 from mulin.core.places.models import Facility, Kind, Place
 from mulin.core.records import checks
 from tests import town
@@ -25,7 +25,7 @@ def worker() -> Client:
     town.survey()
     Place.objects.filter(kind=Kind.BUILDING).update(lat_e7=None, lon_e7=None)
     Facility.objects.create(need="library", name="书屋", place_path="BG/GH/", source="看过", starts_on="2020-01-01")
-    walking.invalidate_walking_map()
+    walking_network.invalidate_walking_map()
     return signed_in("gh-worker", "worker", world.gh)
 
 

@@ -14,11 +14,11 @@ from mulin.apps.nearby import checks, entry_text
 from mulin.apps.nearby.actions import siting
 from mulin.apps.nearby.models import Study
 from mulin.apps.nearby.queries.study import build_study_context, is_study_proof_valid
-from mulin.apps.nearby.rules.rooms import FIRST, LEFT_OUT, MAY, ROOMS, SLOTS, WANTED, RoomPlanQuestion
+from mulin.apps.nearby.rules.room_plans import FIRST, LEFT_OUT, MAY, ROOMS, SLOTS, WANTED, RoomPlanQuestion
 from mulin.apps.surveys.rules.questions import Question
 from mulin.core.jobs.running import run_next_job
 from mulin.core.people.models import Household, Person
-from mulin.core.places import walking
+from mulin.core.places import walking_network
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal
 from tests import town
@@ -47,7 +47,7 @@ def world() -> World:
             )
             for year in born
         )  # fmt: skip
-    walking.invalidate_walking_map()
+    walking_network.invalidate_walking_map()
     return made
 
 

@@ -16,14 +16,19 @@ from mulin.apps.nearby import checks as own_checks
 from mulin.apps.nearby import entry_text
 from mulin.apps.nearby.actions import siting
 from mulin.apps.nearby.models import Study
-from mulin.apps.nearby.queries.moving import evaluate_moved_site
-from mulin.apps.nearby.queries.proof import SitingProblem, compute_proof_code, is_siting_proof_valid, pack_siting_proof
+from mulin.apps.nearby.queries.site_moves import evaluate_moved_site
+from mulin.apps.nearby.queries.siting_proof import (
+    SitingProblem,
+    compute_proof_code,
+    is_siting_proof_valid,
+    pack_siting_proof,
+)
 from mulin.apps.nearby.rules.siting import AIMS, FAR, STEPS, WITHIN, SitingQuestion
 from mulin.core.gate import ANONYMOUS
 from mulin.core.jobs.running import run_next_job
 from mulin.core.meetings.actions import create_meeting
 from mulin.core.people.models import Household, Person
-from mulin.core.places import walking
+from mulin.core.places import walking_network
 from mulin.core.places.models import Facility
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal
@@ -48,7 +53,7 @@ def world() -> World:
                 name="某人", name_key="某人", household=household, place=home,
                 place_path=home.path, birth_year=1950, added_at=NOON,
             )  # fmt: skip
-    walking.invalidate_walking_map()
+    walking_network.invalidate_walking_map()
     return made
 
 
@@ -212,7 +217,7 @@ def test_what_moves_away_is_not_counted_on(world: World) -> None:
 
 @pytest.mark.django_db
 def test_a_site_put_elsewhere_by_hand_gives_what_asking_for_it_gives(world: World) -> None:
-    study, known = worked_out(world, SitingQuestion("canteen", who="old")), walking.load_walking_map(NOON)
+    study, known = worked_out(world, SitingQuestion("canteen", who="old")), walking_network.load_walking_map(NOON)
     assert known
     at = town.at(1300)
     spot = at["lon_e7"], at["lat_e7"]

@@ -11,7 +11,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from mulin.core.gate import SYSTEM
-from mulin.core.places import bookings, walking
+from mulin.core.places import bookings, walking_network
 from mulin.core.places.actions import set_place_location
 from mulin.core.places.models import Facility, Place
 from mulin.core.records import checks
@@ -26,7 +26,7 @@ READING_ROOM = {"need": "library", "name": "桂花书屋", "community": "GH", "s
 @pytest.fixture
 def world() -> World:
     cache.clear()
-    walking.invalidate_walking_map()
+    walking_network.invalidate_walking_map()
     return build()
 
 
@@ -61,7 +61,7 @@ def test_every_link_opens_while_nothing_is_placed(world: World, mapped: bool) ->
     office = signed_in("office-1", "office", world.street)
     if mapped:
         town.survey()
-        walking.invalidate_walking_map()
+        walking_network.invalidate_walking_map()
     row = add(office, hours="每天 9:00-17:00")
     starts = [reverse("nearby:overview"), reverse("nearby:standing"), reverse("nearby:gaps", args=["market"])]
     starts += [reverse("nearby:gap", args=["market", world.gh.uuid]), house("building"), house("way", "market")]

@@ -8,24 +8,24 @@ from functools import partial
 from uuid import uuid4
 
 from mulin.apps.press.actions import (
+    article_review,
+    articles,
+    branding,
     home_photo,
-    identity,
+    issue_publishing,
     issues,
-    methods,
     permits,
     photos,
-    praising,
-    printing,
-    reviewing,
-    signs,
-    writing,
+    praise,
+    street_signs,
+    working_methods,
 )
-from mulin.apps.press.actions.writing import ArticleContent
+from mulin.apps.press.actions.articles import ArticleContent
 from mulin.apps.press.models import Article, Issue, Permit, Slot
-from mulin.apps.press.queries.signs import SignPosition
-from mulin.apps.press.rules import composing, method_file
+from mulin.apps.press.queries.street_signs import SignPosition
+from mulin.apps.press.rules import issue_composition, working_method_file
 from mulin.apps.press.rules.blocks import Paragraph
-from mulin.apps.press.rules.methods import MethodCard
+from mulin.apps.press.rules.working_methods import MethodCard
 from mulin.apps.voice.actions import intake, matters
 from mulin.core.people.actions import withdraw_consent
 from mulin.core.records import attachments
@@ -48,56 +48,56 @@ UNCHECKED = {
 
 @who_may(
     {
-        writing.create_article: WRITER,
-        writing.update_article_draft: WRITER,
-        writing.correct_article: PUBLISHER,
+        articles.create_article: WRITER,
+        articles.update_article_draft: WRITER,
+        articles.correct_article: PUBLISHER,
         photos.add_article_photo: WRITER,
         photos.update_photo_details: WRITER,
         photos.remove_article_photo: WRITER,
-        reviewing.submit_article_for_review: WRITER,
-        reviewing.return_article_to_writer: WRITER,
-        reviewing.approve_article: NOT_THE_AUTHOR,
-        reviewing.withdraw_article: PUBLISHER,
-        reviewing.publish_urgent_notice: WRITER,
-        reviewing.confirm_published_article: NOT_THE_AUTHOR,
-        reviewing.discard_article: WRITER,
+        article_review.submit_article_for_review: WRITER,
+        article_review.return_article_to_writer: WRITER,
+        article_review.approve_article: NOT_THE_AUTHOR,
+        article_review.withdraw_article: PUBLISHER,
+        article_review.publish_urgent_notice: WRITER,
+        article_review.confirm_published_article: NOT_THE_AUTHOR,
+        article_review.discard_article: WRITER,
     }
 )
 def test_articles(s: Scene) -> None:
     do, taken = partial(s.do, by=s.worker), photos.PhotoDetails("新灯", "小周")
     s.party("author", s.worker)
-    uuid = do(writing.create_article, said=STORY, place=s.world.gh).uuid
-    do(writing.update_article_draft, uuid=uuid, said=replace(STORY, deck="等了两个月"), based_on=1)
+    uuid = do(articles.create_article, said=STORY, place=s.world.gh).uuid
+    do(articles.update_article_draft, uuid=uuid, said=replace(STORY, deck="等了两个月"), based_on=1)
     picture = do(photos.add_article_photo, uuid=uuid, data=photo(), taken=taken)
     do(photos.update_photo_details, photo=picture, alt="三幢的新灯", credit="小周", focus=(50, 50))
-    do(reviewing.submit_article_for_review, uuid=uuid)
-    do(reviewing.return_article_to_writer, uuid=uuid, note="再看看")
-    reviewing.submit_article_for_review(uuid=uuid, by=s.worker, now=s.now)
-    do(reviewing.approve_article, uuid=uuid, by=s.secretary)
+    do(article_review.submit_article_for_review, uuid=uuid)
+    do(article_review.return_article_to_writer, uuid=uuid, note="再看看")
+    article_review.submit_article_for_review(uuid=uuid, by=s.worker, now=s.now)
+    do(article_review.approve_article, uuid=uuid, by=s.secretary)
 
     once_published = partial(do, allowed="press.write and press.publish", by=s.secretary)
     once_published(photos.add_article_photo, uuid=uuid, data=photo("red"), taken=taken)
     once_published(photos.update_photo_details, photo=picture, alt="新灯", credit="小周", focus=(50, 50))
     do(photos.remove_article_photo, photo=picture)
     version = Article.objects.get().version
-    do(writing.correct_article, uuid=uuid, said=STORY, correction="删了一句", based_on=version, by=s.secretary)
-    do(reviewing.withdraw_article, uuid=uuid, why="写错了", by=s.secretary)
+    do(articles.correct_article, uuid=uuid, said=STORY, correction="删了一句", based_on=version, by=s.secretary)
+    do(article_review.withdraw_article, uuid=uuid, why="写错了", by=s.secretary)
 
     notice, spare = (
-        writing.create_article(said=replace(STORY, kind=kind), place=s.world.gh, by=s.worker, now=s.now).uuid
+        articles.create_article(said=replace(STORY, kind=kind), place=s.world.gh, by=s.worker, now=s.now).uuid
         for kind in ("notice", "story")
     )
-    reviewing.submit_article_for_review(uuid=notice, by=s.worker, now=s.now)
-    do(reviewing.publish_urgent_notice, uuid=notice)
-    do(reviewing.confirm_published_article, uuid=notice, by=s.secretary)
-    do(reviewing.discard_article, uuid=spare)
+    article_review.submit_article_for_review(uuid=notice, by=s.worker, now=s.now)
+    do(article_review.publish_urgent_notice, uuid=notice)
+    do(article_review.confirm_published_article, uuid=notice, by=s.secretary)
+    do(article_review.discard_article, uuid=spare)
 
 
 @who_may(
     {
-        praising.create_praise_article: "voice.read and press.write but not praised",
-        praising.record_praise_consent: "press.write and people.edit or praised and press.write",
-        praising.decline_praise_article: "press.write and people.edit or praised and press.write",
+        praise.create_praise_article: "voice.read and press.write but not praised",
+        praise.record_praise_consent: "press.write and people.edit or praised and press.write",
+        praise.decline_praise_article: "press.write and people.edit or praised and press.write",
     }
 )
 def test_praise(s: Scene) -> None:
@@ -108,19 +108,19 @@ def test_praise(s: Scene) -> None:
     ).voice.thread.number
     wording = {"title": "谢谢李师傅", "description": "常帮忙", "category": "other", "klass": "ordinary"}
     matters.open_matter(number=voice, by=s.worker, now=s.now, **wording)  # its number is public, its words are not
-    uuid = do(praising.create_praise_article, voice=voice, person=s.world.li, said=STORY).uuid
-    do(praising.record_praise_consent, uuid=uuid)
-    do(praising.decline_praise_article, uuid=uuid)
+    uuid = do(praise.create_praise_article, voice=voice, person=s.world.li, said=STORY).uuid
+    do(praise.record_praise_consent, uuid=uuid)
+    do(praise.decline_praise_article, uuid=uuid)
 
 
 def lay_out(s: Scene, issue: Issue, permit: Permit) -> None:
     """The issue as its job leaves it, without the typesetting: one piece, with a photograph of a report."""
     thread = intake.record_voice(words="灯坏了", channel="counter", place=s.world.gh, **s.system).voice.thread
     file = attachments.create_attachment(thread, photo(), role="after", now=s.now)
-    shot = composing.PiecePhoto(str(file.uuid), "灯", "灯")
-    piece = composing.ComposedPiece(key="a", section="", title="灯亮了", text=("好。",), photo=shot, page=1)
+    shot = issue_composition.PiecePhoto(str(file.uuid), "灯", "灯")
+    piece = issue_composition.ComposedPiece(key="a", section="", title="灯亮了", text=("好。",), photo=shot, page=1)
     issue.refresh_from_db()
-    issue.content, issue.sheet, issue.laid = composing.dump_pieces([piece]), b"%PDF-1.4 %%EOF", issue.version
+    issue.content, issue.sheet, issue.laid = issue_composition.dump_pieces([piece]), b"%PDF-1.4 %%EOF", issue.version
     issue.permit, issue.licence, issue.state = permit, permit.licence, Issue.State.PROOF
     issue.save()
 
@@ -134,9 +134,9 @@ def lay_out(s: Scene, issue: Issue, permit: Permit) -> None:
         issues.update_issue_settings: PUBLISHER,
         issues.update_issue_slot: PUBLISHER,
         photos.record_people_on_photo: PUBLISHER,
-        printing.print_issue: "press.publish but not rewriter",
-        printing.unpublish_issue: PUBLISHER,
-        printing.add_issue_correction: PUBLISHER,
+        issue_publishing.print_issue: "press.publish but not rewriter",
+        issue_publishing.unpublish_issue: PUBLISHER,
+        issue_publishing.add_issue_correction: PUBLISHER,
     }
 )
 def test_the_newspaper(s: Scene) -> None:
@@ -151,7 +151,7 @@ def test_the_newspaper(s: Scene) -> None:
         issues.update_issue_slot,
         uuid=issue.uuid,
         slot=slot.uuid,
-        edit=composing.PieceEdit(text="好了。"),
+        edit=issue_composition.PieceEdit(text="好了。"),
         version=1,
         by=s.clerk,
     )
@@ -160,47 +160,51 @@ def test_the_newspaper(s: Scene) -> None:
 
     lay_out(s, issue, permit)
     do(photos.record_people_on_photo, issue=issue, key="a", people="nobody", shown=[])
-    do(printing.print_issue, uuid=issue.uuid, version=issue.version)
-    issue = do(printing.unpublish_issue, uuid=issue.uuid)
-    printing.print_issue(uuid=issue.uuid, version=issue.version, by=s.secretary, now=s.now)
-    do(printing.add_issue_correction, uuid=issue.uuid, key="a", text="是四幢")
+    do(issue_publishing.print_issue, uuid=issue.uuid, version=issue.version)
+    issue = do(issue_publishing.unpublish_issue, uuid=issue.uuid)
+    issue_publishing.print_issue(uuid=issue.uuid, version=issue.version, by=s.secretary, now=s.now)
+    do(issue_publishing.add_issue_correction, uuid=issue.uuid, key="a", text="是四幢")
     do(permits.record_sample_copy_sent, uuid=issue.uuid)
     do(permits.retire_printing_permit, uuid=permit.uuid)
 
 
 @who_may(
     {
-        methods.create_method: WRITER,
-        methods.update_method: WRITER,
-        methods.publish_method: PUBLISHER,
-        methods.withdraw_method: PUBLISHER,
-        methods.import_method_file: PUBLISHER,
-        methods.copy_method: WRITER,
-        identity.choose_logo: PUBLISHER,
+        working_methods.create_method: WRITER,
+        working_methods.update_method: WRITER,
+        working_methods.publish_method: PUBLISHER,
+        working_methods.withdraw_method: PUBLISHER,
+        working_methods.import_method_file: PUBLISHER,
+        working_methods.copy_method: WRITER,
+        branding.choose_logo: PUBLISHER,
         home_photo.set_home_photo: PUBLISHER,
         home_photo.remove_home_photo: PUBLISHER,
-        signs.plan_street_sign: "map.edit",
-        signs.record_sign_installed: "map.edit",
-        signs.record_sign_removed: "map.edit",
+        street_signs.plan_street_sign: "map.edit",
+        street_signs.record_sign_installed: "map.edit",
+        street_signs.record_sign_removed: "map.edit",
     }
 )
 def test_methods_identity_and_signs(s: Scene) -> None:
     do, place = partial(s.do, by=s.secretary), s.world.gh
-    number = do(methods.create_method, card=CARD, place=place).thread.number
-    do(methods.update_method, number=number, card=replace(CARD, title="听证会"), based_on=1)
-    do(methods.publish_method, number=number)
-    do(methods.update_method, number=number, card=CARD, based_on=2, allowed="press.write and press.publish")
-    do(methods.withdraw_method, number=number)
-    sent = method_file.dump_method_file(
-        [method_file.ExportedMethod(str(uuid4()), 1, "", "别的街道", CARD)], made=s.today
+    number = do(working_methods.create_method, card=CARD, place=place).thread.number
+    do(working_methods.update_method, number=number, card=replace(CARD, title="听证会"), based_on=1)
+    do(working_methods.publish_method, number=number)
+    do(working_methods.update_method, number=number, card=CARD, based_on=2, allowed="press.write and press.publish")
+    do(working_methods.withdraw_method, number=number)
+    sent = working_method_file.dump_method_file(
+        [working_method_file.ExportedMethod(str(uuid4()), 1, "", "别的街道", CARD)], made=s.today
     )
-    do(methods.copy_method, number=do(methods.import_method_file, data=sent, place=place).thread.number, place=place)
-    do(identity.choose_logo, place=place, name="桂花", name_en="Osmanthus", hue=40, motif=next(iter(MOTIFS)))
+    do(
+        working_methods.copy_method,
+        number=do(working_methods.import_method_file, data=sent, place=place).thread.number,
+        place=place,
+    )
+    do(branding.choose_logo, place=place, name="桂花", name_en="Osmanthus", hue=40, motif=next(iter(MOTIFS)))
     do(home_photo.set_home_photo, place=place, data=photo(), caption="桂花树")
     do(home_photo.remove_home_photo, place=place)
 
     town.build(place)
     spot = SignPosition(heading=90, **town.at(700))
-    sign = do(signs.plan_street_sign, place=place, kind="post", name="三幢门口", spot=spot, needs=["market"])
-    do(signs.record_sign_installed, sign=sign)
-    do(signs.record_sign_removed, sign=sign)
+    sign = do(street_signs.plan_street_sign, place=place, kind="post", name="三幢门口", spot=spot, needs=["market"])
+    do(street_signs.record_sign_installed, sign=sign)
+    do(street_signs.record_sign_removed, sign=sign)

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from datetime import date
 
-from mulin.apps.press.actions.writing import ArticleContent
+from mulin.apps.press.actions.articles import ArticleContent
 from mulin.apps.press.rules import editions
 from mulin.apps.press.rules.blocks import LiveFigure, Paragraph
-from mulin.apps.press.rules.composing import CHECK_CODE_KEY, ComposedPiece
+from mulin.apps.press.rules.issue_composition import CHECK_CODE_KEY, ComposedPiece
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.core import news
+from mulin.core.publications import news
 from tests.apps.press.test_writing import out
 from tests.apps.reports.briefs import a_matter, delivered
 from tests.world import NOON, World, later

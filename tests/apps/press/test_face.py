@@ -11,11 +11,11 @@ from django.http import Http404
 from django.test import Client
 from django.urls import reverse
 
-from mulin.apps.press.actions import signs
-from mulin.apps.press.actions.identity import choose_logo
+from mulin.apps.press.actions import street_signs
+from mulin.apps.press.actions.branding import choose_logo
 from mulin.apps.press.models import Identity
-from mulin.apps.press.paper.kit import build_print_shop_kit
-from mulin.apps.press.queries.signs import SignPosition
+from mulin.apps.press.paper.print_shop_kit import build_print_shop_kit
+from mulin.apps.press.queries.street_signs import SignPosition
 from mulin.core.records import checks
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Changed, Refusal
@@ -70,7 +70,7 @@ def test_the_print_shop_gets_everything_in_one_parcel(world: World) -> None:
     town.build(world.gh)
     chosen(world)
     spot = SignPosition(*town.at(700).values(), 90)
-    signs.plan_street_sign(
+    street_signs.plan_street_sign(
         place=world.gh, kind="post", name="北门", spot=spot, needs=["market"], by=world.worker, now=NOON
     )
     with zipfile.ZipFile(io.BytesIO(build_print_shop_kit(world.gh, "http://mulin.example/", NOON))) as opened:

@@ -15,13 +15,13 @@ from django.test import Client
 from django.urls import reverse
 from PIL import Image
 
-from mulin.apps.press.actions import issues, photos, printing, reviewing, writing
+from mulin.apps.press.actions import article_review, articles, issue_publishing, issues, photos
+from mulin.apps.press.actions.articles import ArticleContent
 from mulin.apps.press.actions.issues import IssueSettings
 from mulin.apps.press.actions.photos import PhotoDetails
-from mulin.apps.press.actions.writing import ArticleContent
 from mulin.apps.press.models import Issue, Photo, Slot
 from mulin.apps.press.rules.blocks import Heading, Paragraph, Picture
-from mulin.apps.press.rules.composing import PieceEdit
+from mulin.apps.press.rules.issue_composition import PieceEdit
 from mulin.core.jobs.models import Job
 from mulin.core.people.actions.consents import withdraw_consent
 from mulin.core.records import checks
@@ -39,9 +39,9 @@ SAID = "三幢的灯坏了两个月，昨天换好了。物业的人爬上去看
 
 def published(world: World, title: str, text: str = SAID * 6, **more: object) -> str:
     said = ArticleContent(title, (Paragraph(text), Heading("后来"), Paragraph(SAID)), **more)
-    row = writing.create_article(said=said, place=world.gh, by=world.worker, now=NOON)
-    reviewing.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
-    return f"article:{reviewing.approve_article(uuid=row.uuid, by=world.clerk, now=NOON).thread.number}"
+    row = articles.create_article(said=said, place=world.gh, by=world.worker, now=NOON)
+    article_review.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
+    return f"article:{article_review.approve_article(uuid=row.uuid, by=world.clerk, now=NOON).thread.number}"
 
 
 def begun(world: World, shape: IssueSettings = SHAPE) -> Issue:
@@ -73,7 +73,7 @@ def test_what_was_published_stands_on_the_pages_and_is_printed_once(world: World
     assert {piece.key for piece in issue.pieces} >= set(keys)
     assert issue.pictures.count() == 2
     seen = hashlib.sha256(bytes(issue.sheet)).hexdigest()
-    printing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
+    issue_publishing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
     paper = issue.outputs.get(kind="paper").file
     assert paper.sha256 == seen, "printed is what was looked at"
     assert seen in Entry.objects.get(verb="issue_printed").payload
@@ -97,7 +97,7 @@ def test_two_editors_on_one_issue_lose_nothing(world: World) -> None:
     seen = laid(issue)
     change(world, issue, two, PieceEdit(weight=8), version=2)
     with pytest.raises(Changed, match="看过以后"):
-        printing.print_issue(uuid=issue.uuid, version=seen.version, by=world.clerk, now=later(days=2))
+        issue_publishing.print_issue(uuid=issue.uuid, version=seen.version, by=world.clerk, now=later(days=2))
     assert Job.objects.filter(kind=issues.JOB).count() == 3
 
 
@@ -142,10 +142,10 @@ def test_an_article_withdrawn_after_printing_is_put_right_on_the_web(world: Worl
     issue = laid(begun(world))
     address = "/newspaper/GH/1/"
     assert Client().get(address).status_code == 404
-    printing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
-    article = writing.Article.objects.get(thread__number=key.removeprefix("article:"))
-    reviewing.withdraw_article(uuid=article.uuid, why="灯其实没有修好", by=world.clerk, now=later(days=3))
-    printing.add_issue_correction(
+    issue_publishing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
+    article = articles.Article.objects.get(thread__number=key.removeprefix("article:"))
+    article_review.withdraw_article(uuid=article.uuid, why="灯其实没有修好", by=world.clerk, now=later(days=3))
+    issue_publishing.add_issue_correction(
         uuid=issue.uuid, key=other, text="是四幢，不是三幢", by=world.clerk, now=later(days=3)
     )
     page = Client().get(address).content.decode()
@@ -157,7 +157,7 @@ def test_an_article_withdrawn_after_printing_is_put_right_on_the_web(world: Worl
 
 
 def test_who_takes_back_her_yes_is_in_no_newspaper_any_more(world: World) -> None:
-    row = writing.create_article(
+    row = articles.create_article(
         said=ArticleContent("楼道灯亮了", (Paragraph(SAID * 6),)), place=world.gh, by=world.worker, now=NOON
     )
     taken = PhotoDetails("王桂芳站在亮着灯的楼道里", "李敏", Photo.People.AGREED, [world.wang])
@@ -165,11 +165,11 @@ def test_who_takes_back_her_yes_is_in_no_newspaper_any_more(world: World) -> Non
         uuid=row.uuid, data=photo("red", (900, 600)), taken=taken, by=world.worker, now=NOON
     )
     said = ArticleContent("楼道灯亮了", (Picture(shot.number), Paragraph(SAID * 6)))
-    writing.update_article_draft(uuid=row.uuid, said=said, based_on=1, by=world.worker, now=NOON)
-    reviewing.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
-    reviewing.approve_article(uuid=row.uuid, by=world.clerk, now=NOON)
+    articles.update_article_draft(uuid=row.uuid, said=said, based_on=1, by=world.worker, now=NOON)
+    article_review.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
+    article_review.approve_article(uuid=row.uuid, by=world.clerk, now=NOON)
     issue = laid(begun(world))
-    printing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
+    issue_publishing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
     page = "/newspaper/GH/1/"
     assert taken.alt in Client().get(page).content.decode()
     assert reds(issue) > 0
@@ -202,7 +202,7 @@ def reds(issue: Issue) -> int:
 def test_a_correction_comes_back_with_its_words(world: World) -> None:
     key = published(world, "楼道灯亮了")
     issue = laid(begun(world))
-    printing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
+    issue_publishing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
     browser, send = (
         signed_in("gh-colleague", "secretary", world.gh),
         reverse("press:issue_act", args=[issue.uuid, "correct"]),
@@ -217,7 +217,7 @@ def test_a_correction_comes_back_with_its_words(world: World) -> None:
 def test_every_edition_says_what_the_paper_says(world: World) -> None:
     published(world, "10月9日的灯")
     issue = laid(begun(world))
-    printing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
+    issue_publishing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
     found = {way: Client().get(f"/newspaper/GH/1/{way}.txt").content.decode() for way in ("aloud", "letter")}
     assert "十月九日的灯" in found["aloud"]
     assert "10月9日的灯" in found["letter"]

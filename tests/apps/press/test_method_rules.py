@@ -12,9 +12,9 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from mulin import canon
-from mulin.apps.press.rules import method_file as files
-from mulin.apps.press.rules import methods as rules
-from mulin.apps.press.rules.methods import MethodCard
+from mulin.apps.press.rules import working_method_file as files
+from mulin.apps.press.rules import working_methods as rules
+from mulin.apps.press.rules.working_methods import MethodCard
 from mulin.core.refusals import Refusal
 
 HEARING = MethodCard(

@@ -12,10 +12,10 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.http import Http404
 from django.test import Client
 
-from mulin.apps.press.actions import methods
+from mulin.apps.press.actions import working_methods
 from mulin.apps.press.models import Method
-from mulin.apps.press.queries import methods as queries
-from mulin.apps.press.rules.methods import MethodCard
+from mulin.apps.press.queries import working_methods as queries
+from mulin.apps.press.rules.working_methods import MethodCard
 from mulin.core.meetings.models import Meeting
 from mulin.core.records import checks
 from mulin.core.records.days import to_local_date
@@ -39,18 +39,18 @@ def _nothing_remembered() -> Iterator[None]:
 
 
 def shown(world: World, card: MethodCard = CARD) -> Method:
-    row = methods.create_method(card=card, place=world.gh, by=world.worker, now=NOON)
-    return methods.publish_method(number=row.thread.number, by=world.clerk, now=NOON)
+    row = working_methods.create_method(card=card, place=world.gh, by=world.worker, now=NOON)
+    return working_methods.publish_method(number=row.thread.number, by=world.clerk, now=NOON)
 
 
 def learnt(world: World, original: Method) -> Method:
     """What the other community made of it."""
-    number = methods.copy_method(
+    number = working_methods.copy_method(
         number=original.thread.number, place=world.yx, by=world.stranger, now=NOON
     ).thread.number
     said = replace(CARD, title="三会", steps=("贴图纸", "请做主的人来"), why="要当场定")
-    methods.update_method(number=number, card=said, based_on=1, by=world.stranger, now=NOON)
-    return methods.publish_method(number=number, by=world.clerk, now=NOON)
+    working_methods.update_method(number=number, card=said, based_on=1, by=world.stranger, now=NOON)
+    return working_methods.publish_method(number=number, by=world.clerk, now=NOON)
 
 
 def wrong() -> list[str]:
@@ -68,17 +68,17 @@ def held(world: World, days: int) -> None:
 
 
 def test_nobody_reads_a_card_before_it_is_shown_by_who_may_publish(world: World) -> None:
-    row = methods.create_method(card=CARD, place=world.gh, by=world.worker, now=NOON, key="a")
-    assert methods.create_method(card=CARD, place=world.gh, by=world.worker, now=NOON, key="a") == row
+    row = working_methods.create_method(card=CARD, place=world.gh, by=world.worker, now=NOON, key="a")
+    assert working_methods.create_method(card=CARD, place=world.gh, by=world.worker, now=NOON, key="a") == row
     number = row.thread.number
     assert Client().get(f"/methods/{number}/").status_code == 404
     with pytest.raises(Http404):
-        methods.publish_method(number=number, by=world.worker, now=NOON)
+        working_methods.publish_method(number=number, by=world.worker, now=NOON)
     with pytest.raises(Http404):
-        methods.update_method(number=number, card=CARD, based_on=1, by=world.stranger, now=NOON)
-    methods.publish_method(number=number, by=world.clerk, now=NOON)
+        working_methods.update_method(number=number, card=CARD, based_on=1, by=world.stranger, now=NOON)
+    working_methods.publish_method(number=number, by=world.clerk, now=NOON)
     assert "一条一条听" in Client().get(f"/methods/{number}/").content.decode()
-    methods.withdraw_method(number=number, by=world.clerk, now=NOON)
+    working_methods.withdraw_method(number=number, by=world.clerk, now=NOON)
     assert Client().get(f"/methods/{number}/").status_code == 404
     assert not wrong()
 
@@ -97,7 +97,7 @@ def test_a_copy_says_what_it_changed_and_stands_beside_its_original(world: World
     original = shown(world)
     held(world, 3)
     copy = learnt(world, original)
-    methods.update_method(
+    working_methods.update_method(
         number=original.thread.number, card=replace(CARD, cost="两个晚上"), based_on=1, by=world.clerk, now=NOON
     )
     changed = [(one.before, one.after) for one in queries.list_changes_from_original(copy)]
@@ -113,17 +113,21 @@ def test_a_copy_says_what_it_changed_and_stands_beside_its_original(world: World
 def test_a_card_is_learnt_once_and_not_from_oneself(world: World) -> None:
     original = shown(world)
     first = learnt(world, original)
-    again = methods.copy_method(number=original.thread.number, place=world.yx, by=world.stranger, now=NOON)
+    again = working_methods.copy_method(number=original.thread.number, place=world.yx, by=world.stranger, now=NOON)
     assert again == first
     with pytest.raises(Refusal, match="你们自己"):
-        methods.copy_method(number=original.thread.number, place=world.gh, by=world.worker, now=NOON)
+        working_methods.copy_method(number=original.thread.number, place=world.gh, by=world.worker, now=NOON)
 
 
 def test_the_second_of_two_writers_is_told(world: World) -> None:
-    number = methods.create_method(card=CARD, place=world.gh, by=world.worker, now=NOON).thread.number
-    methods.update_method(number=number, card=replace(CARD, cost="她的"), based_on=1, by=world.colleague, now=NOON)
+    number = working_methods.create_method(card=CARD, place=world.gh, by=world.worker, now=NOON).thread.number
+    working_methods.update_method(
+        number=number, card=replace(CARD, cost="她的"), based_on=1, by=world.colleague, now=NOON
+    )
     with pytest.raises(Changed):
-        methods.update_method(number=number, card=replace(CARD, cost="我的"), based_on=1, by=world.worker, now=NOON)
+        working_methods.update_method(
+            number=number, card=replace(CARD, cost="我的"), based_on=1, by=world.worker, now=NOON
+        )
 
 
 def test_what_the_register_named_cannot_be_changed_silently(world: World) -> None:
@@ -144,15 +148,18 @@ def test_a_file_brings_the_card_with_all_it_came_from(world: World) -> None:
     copy = learnt(world, original)
     data = queries.export_method_file(copy, TODAY)
     with pytest.raises(Refusal, match="已经有了"):
-        methods.import_method_file(data=data, place=world.gh, by=world.clerk, now=NOON)
+        working_methods.import_method_file(data=data, place=world.gh, by=world.clerk, now=NOON)
     elsewhere()
-    brought = methods.import_method_file(data=data, place=world.gh, by=world.clerk, now=NOON)
+    brought = working_methods.import_method_file(data=data, place=world.gh, by=world.clerk, now=NOON)
     assert (brought.card, brought.original, brought.whose) == (copy.card, copy.original, "百果街道银杏里社区")
     assert brought.came_from is not None
     assert [one.value for one in queries.list_method_figures(brought.came_from, TODAY)] == ["1"]
     with pytest.raises(Refusal, match="别处的"):
-        methods.update_method(number=brought.thread.number, card=CARD, based_on=2, by=world.clerk, now=NOON)
-    assert methods.copy_method(number=brought.thread.number, place=world.gh, by=world.worker, now=NOON).state == "draft"
+        working_methods.update_method(number=brought.thread.number, card=CARD, based_on=2, by=world.clerk, now=NOON)
+    assert (
+        working_methods.copy_method(number=brought.thread.number, place=world.gh, by=world.worker, now=NOON).state
+        == "draft"
+    )
     assert not wrong()
 
 

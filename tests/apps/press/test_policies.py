@@ -1,7 +1,7 @@
 """Who reads, writes and publishes articles, issues, method cards and signs."""
 
 from mulin.apps.press.models import Article, Identity, Issue, Method, Permit, Sign, State
-from mulin.apps.press.queries import drafts, issues, methods
+from mulin.apps.press.queries import drafts, issues, working_methods
 from tests.access.tables import access_table
 from tests.access.town import NOW
 
@@ -86,8 +86,8 @@ def test_permit(town):
     may: press.publish
         any         secretary office system
     """,
-    shown=methods.list_published_methods,
-    own=methods.list_editable_methods,
+    shown=working_methods.list_published_methods,
+    own=working_methods.list_editable_methods,
 )
 def test_method_card(town):
     return {state: town.make(Method, state=state) for state in ("draft", "shown", "withdrawn")}

@@ -8,8 +8,8 @@ from datetime import timedelta
 import pytest
 from django.http import Http404
 
-from mulin.apps.press.actions import praising, reviewing, writing
-from mulin.apps.press.actions.writing import ArticleContent
+from mulin.apps.press.actions import article_review, articles, praise
+from mulin.apps.press.actions.articles import ArticleContent
 from mulin.apps.press.models import Article, Praise, State
 from mulin.apps.press.queries.articles import list_published_articles
 from mulin.apps.press.rules.blocks import Paragraph
@@ -17,7 +17,7 @@ from mulin.apps.voice.actions import intake
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.people import personal_data
 from mulin.core.people.actions.consents import record_consent, withdraw_consent
-from mulin.core.records import checks, owed
+from mulin.core.records import checks, tasks
 from mulin.core.refusals import Refusal
 from tests.world import NOON, World
 
@@ -34,34 +34,34 @@ def voice(world: World) -> str:
 
 @pytest.fixture
 def draft(world: World, voice: str) -> Article:
-    return praising.create_praise_article(voice=voice, person=world.li, said=SAID, by=world.worker, now=NOON)
+    return praise.create_praise_article(voice=voice, person=world.li, said=SAID, by=world.worker, now=NOON)
 
 
 def asked(world: World) -> bool:
-    return "press.praise" in {task.kind.name for task in owed.list_open_tasks(world.worker, now=NOON)}
+    return "press.praise" in {task.kind.name for task in tasks.list_open_tasks(world.worker, now=NOON)}
 
 
 def test_only_her_yes_to_this_article_lets_it_out(world: World, draft: Article) -> None:
     record_consent(person=world.li, purpose="news", wording="可以写到我", by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="还没有同意"):
-        reviewing.submit_article_for_review(uuid=draft.uuid, by=world.worker, now=NOON)
+        article_review.submit_article_for_review(uuid=draft.uuid, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="不能和别的文章互相改"):
-        writing.update_article_draft(uuid=draft.uuid, said=SAID, based_on=1, by=world.worker, now=NOON)
+        articles.update_article_draft(uuid=draft.uuid, said=SAID, based_on=1, by=world.worker, now=NOON)
     assert asked(world)
-    praising.record_praise_consent(uuid=draft.uuid, by=world.worker, now=NOON)
+    praise.record_praise_consent(uuid=draft.uuid, by=world.worker, now=NOON)
     assert not asked(world)
-    reviewing.submit_article_for_review(uuid=draft.uuid, by=world.worker, now=NOON)
+    article_review.submit_article_for_review(uuid=draft.uuid, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="您本人"):
-        reviewing.approve_article(uuid=draft.uuid, by=replace(world.clerk, person=str(world.li.uuid)), now=NOON)
-    reviewing.approve_article(uuid=draft.uuid, by=world.clerk, now=NOON)
+        article_review.approve_article(uuid=draft.uuid, by=replace(world.clerk, person=str(world.li.uuid)), now=NOON)
+    article_review.approve_article(uuid=draft.uuid, by=world.clerk, now=NOON)
     assert list_published_articles("BG/GH/", NOON).get().kind == "praise"
 
 
 @pytest.mark.parametrize(("days", "ends"), [(0, State.WITHDRAWN), (2, State.DROPPED)])
 def test_taking_the_yes_back_ends_it(world: World, draft: Article, days: int, ends: str) -> None:
-    praising.record_praise_consent(uuid=draft.uuid, by=world.worker, now=NOON)
-    reviewing.submit_article_for_review(uuid=draft.uuid, by=world.worker, now=NOON)
-    reviewing.approve_article(uuid=draft.uuid, by=world.clerk, now=NOON, on=NOON + timedelta(days=days))
+    praise.record_praise_consent(uuid=draft.uuid, by=world.worker, now=NOON)
+    article_review.submit_article_for_review(uuid=draft.uuid, by=world.worker, now=NOON)
+    article_review.approve_article(uuid=draft.uuid, by=world.clerk, now=NOON, on=NOON + timedelta(days=days))
     withdraw_consent(person=world.li, purpose="news", by=world.worker, now=NOON)
     row = Article.objects.get()
     assert (row.state, row.thread.title) == (ends, "某某扫了一冬的雪")
@@ -71,19 +71,19 @@ def test_taking_the_yes_back_ends_it(world: World, draft: Article, days: int, en
 
 def test_she_is_not_asked_twice(world: World, voice: str, draft: Article) -> None:
     with pytest.raises(Refusal, match=draft.thread.number):
-        praising.create_praise_article(voice=voice, person=world.li, said=SAID, by=world.colleague, now=NOON)
-    praising.decline_praise_article(uuid=draft.uuid, by=world.worker, now=NOON)
+        praise.create_praise_article(voice=voice, person=world.li, said=SAID, by=world.colleague, now=NOON)
+    praise.decline_praise_article(uuid=draft.uuid, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="不愿意登"):
-        praising.create_praise_article(voice=voice, person=world.li, said=SAID, by=world.colleague, now=NOON)
+        praise.create_praise_article(voice=voice, person=world.li, said=SAID, by=world.colleague, now=NOON)
     with pytest.raises(Http404):
-        praising.create_praise_article(voice=voice, person=world.wang, said=SAID, by=world.stranger, now=NOON)
+        praise.create_praise_article(voice=voice, person=world.wang, said=SAID, by=world.stranger, now=NOON)
 
 
 def test_a_child_does_not_agree_alone_and_erasure_reaches_a_draft(world: World, draft: Article) -> None:
     world.li.birth_year = 2018
     world.li.save()
     with pytest.raises(Refusal, match="监护人"):
-        praising.record_praise_consent(uuid=draft.uuid, by=world.worker, now=NOON)
+        praise.record_praise_consent(uuid=draft.uuid, by=world.worker, now=NOON)
     part = personal_data.find_personal_data_store("press")
     assert part
     assert part.erase(world.li, world.clerk, NOON).gone == 1

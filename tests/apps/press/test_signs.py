@@ -8,12 +8,12 @@ import pytest
 from django.http import Http404
 
 from mulin.apps.nearby.actions.facilities import close_facility
-from mulin.apps.press.actions import signs
+from mulin.apps.press.actions import street_signs
 from mulin.apps.press.models import Sign, SignState
-from mulin.apps.press.paper.signs import draw_sign_panel
-from mulin.apps.press.queries.signs import SignPosition, list_outdated_signs
+from mulin.apps.press.paper.street_signs import draw_sign_panel
+from mulin.apps.press.queries.street_signs import SignPosition, list_outdated_signs
 from mulin.core.gate import SYSTEM
-from mulin.core.places import walking
+from mulin.core.places import walking_network
 from mulin.core.places.models import Facility
 from mulin.core.refusals import Refusal
 from tests import town
@@ -33,7 +33,7 @@ def planned(world: World, heading: int = 90, east: int = 700, **changes: object)
     """At 700 m on a street that runs from west to east."""
     at = town.at(east, 0)
     facts = {"kind": "post", "name": "三幢门口", "needs": NEEDS, "place": world.gh, "by": world.worker, "now": NOON}
-    return signs.plan_street_sign(spot=SignPosition(at["lon_e7"], at["lat_e7"], heading), **{**facts, **changes})  # type: ignore[arg-type]
+    return street_signs.plan_street_sign(spot=SignPosition(at["lon_e7"], at["lat_e7"], heading), **{**facts, **changes})  # type: ignore[arg-type]
 
 
 def test_the_arrow_the_minutes_and_the_steps_are_those_of_the_walk(street: World) -> None:
@@ -48,30 +48,30 @@ def test_the_arrow_the_minutes_and_the_steps_are_those_of_the_walk(street: World
 
 def test_a_place_without_a_step_on_the_way_bears_the_mark(street: World) -> None:
     Facility.objects.filter(need="clinic").update(step_free="yes")
-    walking.invalidate_walking_map()
+    walking_network.invalidate_walking_map()
     said = {arrow.need: arrow.step_free for arrow in planned(street).printed}
     assert (said["clinic"], said["market"]) == ("yes", "")
 
 
 def test_a_sign_that_has_become_wrong_is_listed_until_a_new_one_hangs(street: World) -> None:
-    row = signs.record_sign_installed(sign=planned(street), by=street.worker, now=NOON)
+    row = street_signs.record_sign_installed(sign=planned(street), by=street.worker, now=NOON)
     every = Sign.objects.all()
     assert not list_outdated_signs(every, NOON)
     close_facility(facility=Facility.objects.get(need="market"), by=SYSTEM, now=NOON)
     Facility.objects.filter(need="clinic").update(lon_e7=town.at(900)["lon_e7"])
-    walking.invalidate_walking_map()
+    walking_network.invalidate_walking_map()
     reasons = " ".join(list_outdated_signs(every, LATER)[0].reasons)
     assert "桂花菜场走不到了，或者不在了" in reasons
     assert "牌上写的是" in reasons
-    renewed = signs.record_sign_installed(sign=row, by=street.worker, now=LATER)
+    renewed = street_signs.record_sign_installed(sign=row, by=street.worker, now=LATER)
     assert renewed.state == SignState.STANDING
     assert not list_outdated_signs(every, LATER)
 
 
 def test_a_change_elsewhere_makes_no_sign_wrong(street: World) -> None:
-    signs.record_sign_installed(sign=planned(street), by=street.worker, now=NOON)
+    street_signs.record_sign_installed(sign=planned(street), by=street.worker, now=NOON)
     town.facility("bus", "远处的车站", 2900)
-    walking.invalidate_walking_map()
+    walking_network.invalidate_walking_map()
     assert not list_outdated_signs(Sign.objects.all(), NOON)
 
 
@@ -94,7 +94,7 @@ def test_what_cannot_be_is_refused_in_words(street: World) -> None:
 
 def test_a_sign_that_was_taken_down_is_not_put_up_again(street: World) -> None:
     row = planned(street)
-    signs.record_sign_removed(sign=row, by=street.worker, now=NOON)
-    signs.record_sign_removed(sign=row, by=street.worker, now=NOON)
+    street_signs.record_sign_removed(sign=row, by=street.worker, now=NOON)
+    street_signs.record_sign_removed(sign=row, by=street.worker, now=NOON)
     with pytest.raises(Refusal, match="拆了"):
-        signs.record_sign_installed(sign=row, by=street.worker, now=NOON)
+        street_signs.record_sign_installed(sign=row, by=street.worker, now=NOON)

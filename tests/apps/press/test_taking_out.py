@@ -10,13 +10,13 @@ import pytest
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.press.actions import issues, photos, printing, reviewing, taking_out, writing
+from mulin.apps.press.actions import article_review, articles, issue_publishing, issues, photos, redaction
+from mulin.apps.press.actions.articles import ArticleContent
 from mulin.apps.press.actions.photos import PhotoDetails
-from mulin.apps.press.actions.writing import ArticleContent
 from mulin.apps.press.models import Issue, Photo, Revision
 from mulin.apps.press.rules.blocks import Paragraph, Picture
 from mulin.apps.timebank.actions import claims
-from mulin.apps.voice.actions import answering
+from mulin.apps.voice.actions import unit_actions
 from mulin.apps.voice.models import Commitment
 from mulin.core.jobs.models import Job
 from mulin.core.people.actions.consents import record_consent, withdraw_consent
@@ -35,7 +35,7 @@ from tests.world import NOON, World, later, photo
 
 def printed(world: World) -> Issue:
     issue = laid(begun(world))
-    return printing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
+    return issue_publishing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
 
 
 def on_paper(issue: Issue) -> list[str]:
@@ -46,13 +46,13 @@ def on_paper(issue: Issue) -> list[str]:
 
 def pictured(world: World) -> str:
     said = ArticleContent("王桂芳家的灯", (Picture(1, "笑得真开心"), Paragraph(f"王桂芳说：{SAID * 6}")))
-    row = writing.create_article(said=said, place=world.gh, by=world.worker, now=NOON)
+    row = articles.create_article(said=said, place=world.gh, by=world.worker, now=NOON)
     adding = {"uuid": row.uuid, "data": photo("red", (900, 600)), "by": world.worker, "now": NOON}
     with pytest.raises(Refusal, match="哪几位"):
         photos.add_article_photo(taken=PhotoDetails("笑得真开心", "李敏", Photo.People.AGREED), **adding)
     photos.add_article_photo(taken=PhotoDetails("笑得真开心", "李敏", Photo.People.AGREED, [world.wang]), **adding)
-    reviewing.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
-    return f"/news/{reviewing.approve_article(uuid=row.uuid, by=world.clerk, now=NOON).thread.number}/"
+    article_review.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
+    return f"/news/{article_review.approve_article(uuid=row.uuid, by=world.clerk, now=NOON).thread.number}/"
 
 
 def test_caption_and_name_leave_every_edition(world: World) -> None:
@@ -75,14 +75,14 @@ def test_caption_and_name_leave_every_edition(world: World) -> None:
 def test_the_files_go_even_when_the_issue_cannot_be_set_anew(world: World) -> None:
     pictured(world)
     issue = printed(world)
-    with patch.object(taking_out, "fit_to_fewest_pages", side_effect=BadSheet("稿件", "排不下")):
+    with patch.object(redaction, "fit_to_fewest_pages", side_effect=BadSheet("稿件", "排不下")):
         withdraw_consent(person=world.wang, purpose="photo", by=world.worker, now=later(days=4))
     assert (issue.outputs.count(), issue.pictures.count()) == (0, 0)
     assert "某某家的灯" in Client().get("/newspaper/GH/1/").text
     assert not list(checks.run_integrity_checks())
-    pages = Job.objects.get(kind=taking_out.JOB).asked["pages"]
+    pages = Job.objects.get(kind=redaction.JOB).asked["pages"]
     for _again in range(2):
-        taking_out.reprint_issue(uuid=issue.uuid, pages=pages, now=later(days=4))
+        redaction.reprint_issue(uuid=issue.uuid, pages=pages, now=later(days=4))
     assert (issue.outputs.count(), issue.pictures.count()) == (2, 2)
 
 
@@ -91,7 +91,7 @@ def test_a_helper_takes_her_name_out_of_the_thanks(world: World) -> None:
     record_consent(person=world.li, purpose="news", wording="可以写到我", by=world.worker, now=NOON)
     issue = begun(world)
     issues.lay_out_issue(uuid=issue.uuid, version=1, now=later(days=2))
-    printing.print_issue(uuid=issue.uuid, version=1, by=world.clerk, now=later(days=2))
+    issue_publishing.print_issue(uuid=issue.uuid, version=1, by=world.clerk, now=later(days=2))
     assert all("李志强" in text for text in on_paper(issue))
     withdraw_consent(person=world.li, purpose="news", by=world.worker, now=later(days=4))
     assert not any("李志强" in text for text in on_paper(issue))
@@ -114,9 +114,9 @@ def test_the_photo_of_a_matter_names_who_is_on_it_and_goes_with_her_consent(worl
     number = heard(world).voice.thread.number
     opened(world, number)
     how: dict[str, Any] = {"number": number, "by": world.unit, "now": later(hours=2)}
-    answering.make_commitment(what="换灯", due=date(2026, 3, 9), **how)
-    shot = answering.Photo(photo("red", (900, 600)), "邻居在新灯下")
-    answering.deliver_commitment(commitment=Commitment.objects.get().uuid, text="换好了", photos=[shot], **how)
+    unit_actions.make_commitment(what="换灯", due=date(2026, 3, 9), **how)
+    shot = unit_actions.Photo(photo("red", (900, 600)), "邻居在新灯下")
+    unit_actions.deliver_commitment(commitment=Commitment.objects.get().uuid, text="换好了", photos=[shot], **how)
     issue = begun(world)
     Issue.objects.update(site="https://mulin.example")
     issue = laid(issue)
@@ -128,7 +128,7 @@ def test_the_photo_of_a_matter_names_who_is_on_it_and_goes_with_her_consent(worl
     issue.refresh_from_db()
     issue = laid(issue)
     assert not any("上面有谁" in remark for remark in issue.noted)
-    printing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
+    issue_publishing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
     assert "照片上：王桂芳" in on_paper(issue)[0]
     withdraw_consent(person=world.wang, purpose="photo", subject=number, by=world.worker, now=timezone.now())
     for text in (*on_paper(issue), Client().get("/newspaper/GH/1/").text):

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from mulin.apps.press.rules.composing import PieceEdit, drop_duplicate_stories
-from mulin.core.news import Story
+from mulin.apps.press.rules.issue_composition import PieceEdit, drop_duplicate_stories
+from mulin.core.publications.news import Story
 
 LAMP = Story(key="matter:GH-1", number="GH-1", section="", title="灯", text=("修好了。" * 20,), weight=8)
 TALK = Story(key="meeting:GH-2", number="GH-2", section="", title="谈灯", text=("谈了。" * 20,), about=("GH-1",))

@@ -6,9 +6,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from mulin.apps.press.rules.article_markup import MarkupVocabulary, format_article_markup, parse_article_markup
 from mulin.apps.press.rules.blocks import Facts, LiveFigure, Paragraph, Picture, Points, Quote, dump_blocks, load_blocks
-from mulin.apps.press.rules.comparing import diff_texts
-from mulin.apps.press.rules.notation import MarkupVocabulary, format_article_markup, parse_article_markup
+from mulin.apps.press.rules.text_diff import diff_texts
 from mulin.core.refusals import Refusal
 
 KNOWN = MarkupVocabulary(

@@ -7,13 +7,13 @@ from datetime import timedelta
 import pytest
 from django.http import Http404
 
-from mulin.apps.press.actions import photos, reviewing, writing
+from mulin.apps.press.actions import article_review, articles, photos
+from mulin.apps.press.actions.articles import ArticleContent
 from mulin.apps.press.actions.photos import PhotoDetails
-from mulin.apps.press.actions.writing import ArticleContent
 from mulin.apps.press.forms.articles import ArticleCorrectionForm
 from mulin.apps.press.models import Article, Photo, State
+from mulin.apps.press.queries.article_display import build_markup_vocabulary
 from mulin.apps.press.queries.articles import list_published_articles
-from mulin.apps.press.queries.reading import build_markup_vocabulary
 from mulin.apps.press.rules.blocks import Paragraph, Picture
 from mulin.core.people.actions.consents import withdraw_consent
 from mulin.core.records import checks, search
@@ -27,13 +27,13 @@ SAID = ArticleContent("楼道灯亮了", (Paragraph("三幢的灯坏了两个月
 
 
 def begun(world: World, said: ArticleContent = SAID) -> Article:
-    return writing.create_article(said=said, place=world.gh, by=world.worker, now=NOON)
+    return articles.create_article(said=said, place=world.gh, by=world.worker, now=NOON)
 
 
 def out(world: World, said: ArticleContent = SAID) -> Article:
     row = begun(world, said)
-    reviewing.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
-    return reviewing.approve_article(uuid=row.uuid, by=world.clerk, now=NOON)
+    article_review.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
+    return article_review.approve_article(uuid=row.uuid, by=world.clerk, now=NOON)
 
 
 def wrong() -> list[str]:
@@ -42,15 +42,15 @@ def wrong() -> list[str]:
 
 def test_nobody_reads_it_before_somebody_else_looked_at_it(world: World) -> None:
     row = begun(world)
-    reviewing.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
+    article_review.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
     with pytest.raises(Http404):
-        reviewing.approve_article(uuid=row.uuid, by=world.worker, now=NOON)
-    reviewing.return_article_to_writer(uuid=row.uuid, note="请写上是哪一天", by=world.clerk, now=NOON)
+        article_review.approve_article(uuid=row.uuid, by=world.worker, now=NOON)
+    article_review.return_article_to_writer(uuid=row.uuid, note="请写上是哪一天", by=world.clerk, now=NOON)
     clearer = ArticleContent("楼道灯亮了", (Paragraph("三幢的灯坏了两个月，三月一日换好了。"),))
-    writing.update_article_draft(uuid=row.uuid, said=clearer, based_on=1, by=world.clerk, now=NOON)
-    reviewing.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
+    articles.update_article_draft(uuid=row.uuid, said=clearer, based_on=1, by=world.clerk, now=NOON)
+    article_review.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="您参与过撰写"):
-        reviewing.approve_article(uuid=row.uuid, by=world.clerk, now=NOON)
+        article_review.approve_article(uuid=row.uuid, by=world.clerk, now=NOON)
     assert not list_published_articles("BG/GH/", NOON).exists()
     assert not wrong()
 
@@ -59,12 +59,12 @@ def test_it_appears_on_its_day_and_leaves_the_lists_on_its_day(world: World) -> 
     row = begun(
         world, ArticleContent("周五停水", SAID.blocks, kind="notice", until=to_local_date(NOON) + timedelta(days=3))
     )
-    reviewing.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
-    reviewing.approve_article(uuid=row.uuid, on=NOON + HOUR, by=world.clerk, now=NOON)
-    assert reviewing.publish_scheduled_articles(now=NOON) == 0
+    article_review.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
+    article_review.approve_article(uuid=row.uuid, on=NOON + HOUR, by=world.clerk, now=NOON)
+    assert article_review.publish_scheduled_articles(now=NOON) == 0
     assert not list_published_articles("BG/GH/", NOON + HOUR).exists()
-    assert reviewing.publish_scheduled_articles(now=NOON + HOUR) == 1
-    assert reviewing.publish_scheduled_articles(now=NOON + HOUR) == 0
+    assert article_review.publish_scheduled_articles(now=NOON + HOUR) == 1
+    assert article_review.publish_scheduled_articles(now=NOON + HOUR) == 0
     assert [one.title for one in list_published_articles("BG/", NOON + HOUR, kinds=["notice"])] == ["周五停水"]
     assert not list_published_articles("BG/YX/", NOON + HOUR).exists()
     assert not list_published_articles("BG/GH/", NOON + timedelta(days=4)).exists()
@@ -74,10 +74,10 @@ def test_it_appears_on_its_day_and_leaves_the_lists_on_its_day(world: World) -> 
 def test_the_second_of_two_editors_is_told_and_overwrites_nothing(world: World) -> None:
     row = begun(world)
     mine, hers = (ArticleContent("楼道灯亮了", (Paragraph(text),)) for text in ("我的", "她的"))
-    writing.update_article_draft(uuid=row.uuid, said=hers, based_on=1, by=world.colleague, now=NOON)
+    articles.update_article_draft(uuid=row.uuid, said=hers, based_on=1, by=world.colleague, now=NOON)
     with pytest.raises(Changed):
-        writing.update_article_draft(uuid=row.uuid, said=mine, based_on=1, by=world.worker, now=NOON)
-    writing.update_article_draft(uuid=row.uuid, said=mine, based_on=2, by=world.worker, now=NOON)
+        articles.update_article_draft(uuid=row.uuid, said=mine, based_on=1, by=world.worker, now=NOON)
+    articles.update_article_draft(uuid=row.uuid, said=mine, based_on=2, by=world.worker, now=NOON)
     assert [one.number for one in row.revisions.order_by("number")] == [1, 2, 3]
 
 
@@ -85,11 +85,11 @@ def test_what_is_published_changes_only_in_the_open(world: World) -> None:
     row = out(world)
     right = ArticleContent("楼道灯亮了", (Paragraph("三幢的灯坏了三个月，昨天换好了。"),))
     with pytest.raises(Refusal):
-        writing.update_article_draft(uuid=row.uuid, said=right, based_on=1, by=world.worker, now=NOON)
+        articles.update_article_draft(uuid=row.uuid, said=right, based_on=1, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="更正了什么"):
-        writing.correct_article(uuid=row.uuid, said=right, correction=" ", based_on=1, by=world.clerk, now=NOON)
+        articles.correct_article(uuid=row.uuid, said=right, correction=" ", based_on=1, by=world.clerk, now=NOON)
     why = "灯坏了三个月，不是两个月。"
-    writing.correct_article(uuid=row.uuid, said=right, correction=why, based_on=1, by=world.clerk, now=NOON)
+    articles.correct_article(uuid=row.uuid, said=right, correction=why, based_on=1, by=world.clerk, now=NOON)
     assert search.filter_by_search(Article.objects.all(), "article", "三个月").get() == row
     assert not search.filter_by_search(Article.objects.all(), "article", "两个月").exists()
     assert not wrong()
@@ -99,11 +99,11 @@ def test_what_is_published_changes_only_in_the_open(world: World) -> None:
 
 def test_a_withdrawn_article_is_in_no_list_and_is_not_found(world: World) -> None:
     row = out(world)
-    reviewing.withdraw_article(uuid=row.uuid, why="写错了地方", by=world.clerk, now=NOON)
+    article_review.withdraw_article(uuid=row.uuid, why="写错了地方", by=world.clerk, now=NOON)
     assert not list_published_articles("", NOON).exists()
     assert not search.filter_by_search(Article.objects.all(), "article", "楼道灯").exists()
     with pytest.raises(Refusal):
-        reviewing.withdraw_article(uuid=row.uuid, why="写错了地方", by=world.clerk, now=NOON)
+        article_review.withdraw_article(uuid=row.uuid, why="写错了地方", by=world.clerk, now=NOON)
     assert not wrong()
 
 
@@ -116,9 +116,9 @@ def test_who_takes_back_her_yes_is_on_no_photo_any_more(world: World) -> None:
         )
     kept = photos.add_article_photo(uuid=row.uuid, data=photo(), taken=taken, by=world.worker, now=NOON)
     said = ArticleContent("楼道灯亮了", (*SAID.blocks, Picture(kept.number, "灯亮了")))
-    writing.update_article_draft(uuid=row.uuid, said=said, based_on=1, by=world.worker, now=NOON)
-    reviewing.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
-    reviewing.approve_article(uuid=row.uuid, by=world.clerk, now=NOON)
+    articles.update_article_draft(uuid=row.uuid, said=said, based_on=1, by=world.worker, now=NOON)
+    article_review.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
+    article_review.approve_article(uuid=row.uuid, by=world.clerk, now=NOON)
     withdraw_consent(person=world.wang, purpose="photo", by=world.worker, now=NOON + HOUR)
     assert not Photo.objects.exists()
     assert not Attachment.objects.exists()

@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from mulin.apps.privacy.owed import get_due_audit_year
+from mulin.apps.privacy.tasks import get_due_audit_year
 
 
 @pytest.mark.parametrize(

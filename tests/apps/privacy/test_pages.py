@@ -5,7 +5,7 @@ from django.utils import timezone
 
 from mulin.apps.privacy.models import Sheet
 from mulin.apps.privacy.rules import QUESTIONS
-from mulin.core.records import owed
+from mulin.core.records import tasks as records_tasks
 from tests.browsers import signed_in
 from tests.staff_pages import read_filled_button, read_rows
 from tests.world import build
@@ -37,7 +37,7 @@ def test_a_returned_sheet_waits_for_its_author_until_it_is_submitted_again():
         return client.post(new, {"subject": subject, "year": 2026, **dict.fromkeys(QUESTIONS["impact"], "查过了")}).url
 
     def returned_to_author():
-        tasks = owed.list_open_tasks(author.get(new).wsgi_request.viewer, now=timezone.now())
+        tasks = records_tasks.list_open_tasks(author.get(new).wsgi_request.viewer, now=timezone.now())
         returned = set(Sheet.objects.filter(approved=False).values_list("subject", flat=True))
         return {task.text for task in tasks if task.kind.name == "privacy.sheet"} & returned
 

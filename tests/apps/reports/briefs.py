@@ -7,7 +7,7 @@ from django.test import Client
 from mulin.apps.reports.actions import brief
 from mulin.apps.reports.actions.brief import BriefText
 from mulin.apps.reports.models import Brief
-from mulin.apps.voice.actions import answering, intake, judging, matters
+from mulin.apps.voice.actions import evaluations, intake, matters, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Commitment
 from mulin.core.access.models import Login
@@ -46,19 +46,19 @@ def a_matter(world: World, words: str, speaker: Speaker, *, public: bool = False
 
 
 def done(world: World, number: str) -> None:
-    answering.make_commitment(
+    unit_actions.make_commitment(
         number=number, what="换灯", due=to_local_date(later(days=3)), by=world.unit, now=later(hours=3)
     )
     promise = Commitment.objects.get(matter__thread__number=number)
-    answering.deliver_commitment(
-        number=number, commitment=promise.uuid, text="换了", photos=[answering.Photo(photo())], by=world.unit,
+    unit_actions.deliver_commitment(
+        number=number, commitment=promise.uuid, text="换了", photos=[unit_actions.Photo(photo())], by=world.unit,
         now=later(days=5),
     )  # fmt: skip
 
 
 def delivered(world: World, number: str, voice: str, *, solved: bool) -> None:
     done(world, number)
-    judging.record_evaluation(
+    evaluations.record_evaluation(
         voice=voice, heard=True, solved=solved, satisfied=5, how="phone", by=world.callback, now=later(days=6)
     )
 

@@ -12,7 +12,7 @@ import pytest
 from django.core.cache import cache
 from django.test import Client
 
-from mulin.apps.voice.actions import answering, categories, intake, joining, judging
+from mulin.apps.voice.actions import categories, evaluations, intake, linking, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Matter
 from mulin.core.gate import Viewer
@@ -44,19 +44,19 @@ def test_what_is_judged_merged_or_moved_later_changes_no_figure(world: World, cl
     solved = a_matter(world, "灯不亮", Speaker(person=world.wang))
     delivered(world, solved, solved, solved=True)
     late = a_matter(world, "井盖松了", intake.ANONYMOUS)
-    answering.make_commitment(number=late, what="换井盖", due=date(2026, 3, 20), by=world.unit, now=later(days=1))
+    unit_actions.make_commitment(number=late, what="换井盖", due=date(2026, 3, 20), by=world.unit, now=later(days=1))
     silent, joined, other = (a_matter(world, words, intake.ANONYMOUS) for words in ("漏水", "还漏水", "吵"))
     waiting = intake.record_voice(by=world.worker, now=later(days=2), words="也漏", channel="counter", place=world.door)
     before = read(world)
     assert {row["what"]: row["n"] for row in before[0] if row["section"] == "late"} == {"late": "4"}
 
     after = later(days=35)
-    judging.reopen_closed_matter(voice=solved, text="又坏了", by=Viewer(slips=frozenset({solved})), now=after)
-    joining.merge_matters(number=joined, into=silent, by=world.worker, now=after, reason="同一处")
+    evaluations.reopen_closed_matter(voice=solved, text="又坏了", by=Viewer(slips=frozenset({solved})), now=after)
+    linking.merge_matters(number=joined, into=silent, by=world.worker, now=after, reason="同一处")
     categories.recategorise_matter(number=other, category="noise", reason="是噪声", by=world.worker, now=after)
-    joining.link_voice_to_matter(voice=waiting.voice.thread.number, matter=silent, by=world.worker, now=after)
-    answering.explain_cannot_be_done(number=silent, text="等大修", ground="维修计划", by=world.unit, now=after)
-    answering.propose_commitment_date(number=late, due=date(2026, 5, 1), text="没货", by=world.unit, now=after)
+    linking.link_voice_to_matter(voice=waiting.voice.thread.number, matter=silent, by=world.worker, now=after)
+    unit_actions.explain_cannot_be_done(number=silent, text="等大修", ground="维修计划", by=world.unit, now=after)
+    unit_actions.propose_commitment_date(number=late, due=date(2026, 5, 1), text="没货", by=world.unit, now=after)
     intake.record_voice(
         by=world.worker, now=after, heard_at=later(days=3), words="纸条", channel="paper", place=world.door
     )

@@ -18,7 +18,7 @@ from mulin.apps.reports.paper import build_brief_document
 from mulin.apps.reports.queries.brief import compute_brief_evidence, list_brief_figure_rows, list_brief_rate_rounds
 from mulin.apps.reports.queries.brief_sentences import build_brief_sentences
 from mulin.apps.reports.rules.brief import COUNTS
-from mulin.apps.voice.actions import intake, joining
+from mulin.apps.voice.actions import intake, linking
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Round
 from mulin.apps.voice.queries.rates import PARTS
@@ -79,7 +79,7 @@ def test_every_figure_is_as_many_rows_as_its_link_shows(world: World) -> None:
     one, numbers = published(world)
     intake.record_voice(by=world.worker, now=later(), words="也不亮", channel="box", place=world.gh)
     nameless = intake.record_voice(by=world.worker, now=later(), words="没有灯", channel="box", place=world.gh)
-    joining.link_voice_to_matter(
+    linking.link_voice_to_matter(
         voice=nameless.voice.thread.number, matter=numbers[1], by=world.worker, now=later(days=9)
     )
     found = compute_brief_evidence(one, now=later(days=9))
@@ -97,7 +97,7 @@ def test_the_page_says_when_later_entries_changed_a_figure(world: World) -> None
     one, numbers = published(world)
     assert "公布那天" not in page_of(one)
     other = intake.record_voice(by=world.worker, now=later(), words="没有灯", channel="box", place=world.gh)
-    joining.link_voice_to_matter(voice=other.voice.thread.number, matter=numbers[1], by=world.worker, now=later(days=9))
+    linking.link_voice_to_matter(voice=other.voice.thread.number, matter=numbers[1], by=world.worker, now=later(days=9))
     assert "一共说了 3 次（公布那天 2）" in page_of(one)
     assert "对不上是哪位的 1 次（公布那天 0）" in page_of(one)
     changed = [
@@ -291,6 +291,6 @@ def test_first_heard_names_the_matter_of_the_earliest_voice(world: World) -> Non
     early = intake.record_voice(
         by=world.worker, now=later(days=9), heard_at=later(days=-2), words="没有灯", channel="box", place=world.gh
     )
-    joining.link_voice_to_matter(voice=early.voice.thread.number, matter=second, by=world.worker, now=later(days=9))
+    linking.link_voice_to_matter(voice=early.voice.thread.number, matter=second, by=world.worker, now=later(days=9))
     heard = compute_brief_evidence(one, now=later(days=9)).events[0]
     assert (heard.what, heard.day, heard.matter.thread.number) == ("heard", to_local_date(later(days=-2)), second)

@@ -25,7 +25,7 @@ from mulin.apps.reports.models import MonthNote
 from mulin.apps.reports.queries import month as counting
 from mulin.apps.reports.queries.month_report import build_month_report
 from mulin.apps.reports.rules.month import LONGEST_NOTE
-from mulin.apps.voice.actions import intake, joining, whereabouts
+from mulin.apps.voice.actions import intake, linking, location
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.rules.month import Month, parse_month
@@ -48,7 +48,7 @@ def office(world: World) -> Client:
     intake.record_voice(by=world.worker, now=later(days=1), words="路灯", channel="box", place=world.yx)
     again = intake.record_voice(by=world.worker, now=later(days=1), words="灯又不亮", channel="phone", place=world.door)
     number = again.voice.thread.number
-    joining.link_voice_to_matter(voice=number, matter=two, by=world.worker, now=later(days=1))
+    linking.link_voice_to_matter(voice=number, matter=two, by=world.worker, now=later(days=1))
     return signed_in("office-1", "office", world.street)
 
 
@@ -77,7 +77,7 @@ def test_a_month_that_is_over_stays_when_a_voice_goes_to_another_community(world
         return figure, counting.list_counted_rows("heard", month, "", now=later(days=days)).count()
 
     assert heard("BG/GH/", 40) == (1, 1)
-    whereabouts.transfer_voice_to_community(
+    location.transfer_voice_to_community(
         number=slip.voice.thread.number, community=world.yx, text="那边的灯", by=world.worker, now=later(days=41)
     )
     assert (heard("BG/GH/", 42), heard("BG/YX/", 42)) == ((1, 1), (0, 0))
@@ -103,7 +103,7 @@ def test_a_voice_taken_out_of_its_matter_is_no_longer_counted_under_its_category
     voice = counting.list_counted_rows("about", MARCH, "", now=later(days=20)).get(channel="phone")
     matter = voice.links.get().matter.thread.number
     before = found.get_count("about")
-    joining.unlink_voice_from_matter(
+    linking.unlink_voice_from_matter(
         voice=voice.thread.number, matter=matter, reason="别的灯", by=world.worker, now=later(days=2)
     )
     assert counting.get_month_figures(MARCH, now=later(days=20)).get_count("about") == before - 1

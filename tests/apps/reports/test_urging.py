@@ -11,12 +11,13 @@ from django.http import Http404
 
 from mulin.apps.reports.month_summary import build_summary_sentences, describe_office_follow_up
 from mulin.apps.reports.queries.month_report import build_month_report
-from mulin.apps.voice.actions import answering, intake, joining, matters, urging
+from mulin.apps.voice.actions import intake, linking, matters, reminders, unit_actions
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries.timeline import build_thread_history
 from mulin.apps.voice.rules.month import Month
 from mulin.core.gate import Viewer
-from mulin.core.records import checks, owed
+from mulin.core.records import checks
+from mulin.core.records import tasks as records_tasks
 from mulin.core.refusals import Refusal
 from tests.apps.reports.briefs import a_matter, delivered
 from tests.world import World, later
@@ -25,7 +26,7 @@ pytestmark = pytest.mark.django_db
 
 
 def tasks(viewer: Viewer, days: int) -> list[tuple[str, date]]:
-    waiting = owed.list_open_tasks(viewer, now=later(days=days))
+    waiting = records_tasks.list_open_tasks(viewer, now=later(days=days))
     return [(task.kind.name, task.due) for task in waiting if task.kind.name.startswith(("voice.urged", "voice.watch"))]
 
 
@@ -39,9 +40,9 @@ def test_an_urging_waits_with_the_unit_and_the_community_until_it_is_answered(wo
     before = Matter.objects.get()
     for nobody in (world.worker, world.unit):
         with pytest.raises(Http404):
-            urging.urge_matter_holder(**said, by=nobody)
+            reminders.urge_matter_holder(**said, by=nobody)
     for _pressed in range(2):
-        urging.urge_matter_holder(**said, by=world.clerk, key="k")
+        reminders.urge_matter_holder(**said, by=world.clerk, key="k")
     after = Matter.objects.get()
     assert (after.due_at, after.holder) == (before.due_at, before.holder)
     assert [told.text for told in build_thread_history(after.thread) if "街道催办" in told.what] == ["请说个日子"]
@@ -49,7 +50,9 @@ def test_an_urging_waits_with_the_unit_and_the_community_until_it_is_answered(wo
     assert tasks(world.worker, 1) == [("voice.urged", said["due"])]
     assert not tasks(replace(world.clerk, ref="login:colleague"), 1)
     assert tasks(world.clerk, 25) == [("voice.urged_in_vain", said["due"])]
-    answering.report_matter_progress(number=said["number"], text="明天来", photos=[], by=world.unit, now=later(days=25))
+    unit_actions.report_matter_progress(
+        number=said["number"], text="明天来", photos=[], by=world.unit, now=later(days=25)
+    )
     assert not [*tasks(world.unit, 25), *tasks(world.worker, 25), *tasks(world.clerk, 25)]
     assert not list(checks.run_integrity_checks())
 
@@ -57,24 +60,24 @@ def test_an_urging_waits_with_the_unit_and_the_community_until_it_is_answered(wo
 def test_a_watch_cannot_be_merged_away_and_ends_with_the_matter(world: World) -> None:
     said = asked(world, days=0) | {"now": later(hours=2)}
     number, other = said["number"], a_matter(world, "也不亮", intake.ANONYMOUS)
-    urging.supervise_matter(**said, by=world.clerk)
-    urging.supervise_matter(**said | {"due": date(2026, 3, 27)}, by=world.clerk)
+    reminders.supervise_matter(**said, by=world.clerk)
+    reminders.supervise_matter(**said | {"due": date(2026, 3, 27)}, by=world.clerk)
     assert tasks(world.clerk, 1) == [("voice.watched", date(2026, 3, 27))]
     with pytest.raises(Refusal, match="督办"):
-        joining.merge_matters(number=number, into=other, reason="同一处", by=world.worker, now=later(hours=2))
+        linking.merge_matters(number=number, into=other, reason="同一处", by=world.worker, now=later(hours=2))
     delivered(world, number, number, solved=True)
     assert not tasks(world.clerk, 7)
     with pytest.raises(Refusal, match="没有在督办"):
-        urging.end_matter_supervision(number=number, text="好了", by=world.clerk, now=later(days=7))
+        reminders.end_matter_supervision(number=number, text="好了", by=world.clerk, now=later(days=7))
 
 
 def test_a_month_that_is_over_says_with_whom_it_was_late_then(world: World) -> None:
     said = asked(world, days=10)
-    urging.urge_matter_holder(**said, by=world.clerk)
-    urging.supervise_matter(**said, by=world.clerk)
+    reminders.urge_matter_holder(**said, by=world.clerk)
+    reminders.supervise_matter(**said, by=world.clerk)
     april = later(days=35)
-    urging.end_matter_supervision(number=said["number"], text="换人办", by=world.clerk, now=april)
-    urging.urge_matter_holder(**said | {"now": april, "due": date(2026, 4, 20)}, by=world.clerk)
+    reminders.end_matter_supervision(number=said["number"], text="换人办", by=world.clerk, now=april)
+    reminders.urge_matter_holder(**said | {"now": april, "due": date(2026, 4, 20)}, by=world.clerk)
     matters.assign_matter_to_unit(number=said["number"], unit=world.water, by=world.worker, now=april)
 
     march, now = (build_month_report(Month(number), [], world.clerk, now=april) for number in (202603, 202604))

@@ -9,7 +9,7 @@ from typing import Any
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.sharing.actions import cataloguing, lending, reserving, setup, waiting
+from mulin.apps.sharing.actions import cataloguing, lending, reservations, stations, waiting_list
 from mulin.apps.sharing.actions.cataloguing import ItemDetails
 from mulin.apps.sharing.models import Copy, Loan, Station
 from mulin.core.access.actions import issue_neighbour_card
@@ -19,7 +19,7 @@ from mulin.core.groups.actions import appoint_to_office, create_group
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility, Place
-from mulin.core.records import checks, owed
+from mulin.core.records import checks, tasks
 from tests.figures import day, moment
 from tests.world import World, build
 
@@ -88,7 +88,7 @@ class Town:
 
     def set_rule(self, starts_on: str, **figures: Any) -> None:
         usual = {"kind": "book", "most": 5, "days": 30, "renewals": 2, "least_age": 0, "source": "居委会定的"}
-        setup.set_lending_rule(station=self.city, starts_on=day(starts_on), **usual | figures, **self.how)
+        stations.set_lending_rule(station=self.city, starts_on=day(starts_on), **usual | figures, **self.how)
 
     def person(self, name: str, born: int = 1960) -> Person:
         return add_person(name=name, place=self.world.yx, birth_year=born, by=SYSTEM, now=self.now)
@@ -100,17 +100,19 @@ class Town:
         return lending.return_copy(copy=copy, station=station or copy.station, **self.how)
 
     def ask(self, copy: Copy, person: Person) -> Loan:
-        return waiting.request_book(item=copy.item, person=person, station=copy.station, by=own(person), now=self.now)
+        return waiting_list.request_book(
+            item=copy.item, person=person, station=copy.station, by=own(person), now=self.now
+        )
 
     def reserve(
         self, copy: Copy, person: Person, first: str, last: str = "", *, hours: tuple[int, ...] = (), weeks: int = 1
     ) -> list[Loan]:
-        wish = reserving.RequestedPeriod(day(first), day(last or first), *map(time, hours), weeks=weeks)
-        return reserving.reserve_item(item=copy.item, person=person, wish=wish, by=own(person), now=self.now)
+        wish = reservations.RequestedPeriod(day(first), day(last or first), *map(time, hours), weeks=weeks)
+        return reservations.reserve_item(item=copy.item, person=person, wish=wish, by=own(person), now=self.now)
 
     def promise(self, *args: Any, **kwargs: Any) -> list[Loan]:
         """Reserve, and have the keeper agree."""
-        return reserving.approve_reservation(loan=self.reserve(*args, **kwargs)[0], **self.how).given
+        return reservations.approve_reservation(loan=self.reserve(*args, **kwargs)[0], **self.how).given
 
     def record(self, copy: Copy, count: int = 1, **columns: Any) -> None:
         """Write past loans directly, for tests of sums."""
@@ -118,7 +120,7 @@ class Town:
         Loan.objects.bulk_create(Loan(item=copy.item, station=copy.station, **usual | columns) for _ in range(count))
 
     def due_days(self, kind: str) -> list[str]:
-        return [str(task.due) for task in owed.list_open_tasks(self.world.clerk, now=self.now, only=kind)]
+        return [str(task.due) for task in tasks.list_open_tasks(self.world.clerk, now=self.now, only=kind)]
 
 
 def town() -> Town:
@@ -126,8 +128,8 @@ def town() -> Town:
     team = create_group(key="YX:readers", kind="team", name="书屋小组", place=world.yx, by=SYSTEM, now=now)
     keeper = add_person(name="周守书", place=world.yx, birth_year=1955, by=SYSTEM, now=now)
     appoint_to_office(group=team, title="组长", person=keeper, starts_on=date(2020, 1, 1), by=SYSTEM, now=now)
-    city = setup.open_lending_station(
+    city = stations.open_lending_station(
         facility=facility("桂花图书室", world.gh), group=world.committee, by=SYSTEM, now=now
     )
-    village = setup.open_lending_station(facility=facility("银杏书屋", world.yx), group=team, by=SYSTEM, now=now)
+    village = stations.open_lending_station(facility=facility("银杏书屋", world.yx), group=team, by=SYSTEM, now=now)
     return Town(world, city, village, keeper, now)

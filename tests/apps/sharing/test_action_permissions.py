@@ -8,14 +8,14 @@ from functools import partial
 from mulin.apps.sharing.actions import (
     boxes,
     cataloguing,
-    clocks,
     date_notices,
     lending,
     notices,
-    reserving,
-    setup,
+    reservations,
+    response_deadlines,
+    stations,
     stocktaking,
-    waiting,
+    waiting_list,
 )
 from mulin.apps.sharing.actions.cataloguing import ItemDetails, NewCopy
 from mulin.apps.sharing.models import Station
@@ -26,10 +26,10 @@ from tests.apps.sharing.shelves import facility
 
 KEEPERS = "things.lend or keeper"
 UNCHECKED = {
-    clocks.notify_of_deadline: Step(waiting.request_book),
-    date_notices.notify_reserved_days: Step(reserving.decline_reservation, through=notices),
-    notices.notify_borrower: Step(reserving.decline_reservation),
-    waiting.assign_free_copies: Step(waiting.request_book),
+    response_deadlines.notify_of_deadline: Step(waiting_list.request_book),
+    date_notices.notify_reserved_days: Step(reservations.decline_reservation, through=notices),
+    notices.notify_borrower: Step(reservations.decline_reservation),
+    waiting_list.assign_free_copies: Step(waiting_list.request_book),
 }
 
 
@@ -43,13 +43,13 @@ def open_station(s: Scene) -> Station:
     appoint_to_office(group=team, title="组长", person=keeper, starts_on=date(2022, 1, 1), **s.system)
     s.party("keeper", keeper)
     s.party("former keeper", former)
-    return setup.open_lending_station(facility=facility("桂花图书室", s.world.gh), group=team, **s.system)
+    return stations.open_lending_station(facility=facility("桂花图书室", s.world.gh), group=team, **s.system)
 
 
 @who_may(
     {
-        setup.open_lending_station: "things.lend",
-        setup.set_lending_rule: KEEPERS,
+        stations.open_lending_station: "things.lend",
+        stations.set_lending_rule: KEEPERS,
         cataloguing.add_catalogue_item: KEEPERS,
         cataloguing.add_copies: KEEPERS,
         cataloguing.update_catalogue_item: KEEPERS,
@@ -65,11 +65,11 @@ def open_station(s: Scene) -> Station:
 )
 def test_keeping_a_station(s: Scene) -> None:
     do, station = partial(s.do, by=s.worker), open_station(s)
-    other = do(setup.open_lending_station, facility=facility("东门书架", s.world.gh), group=s.world.committee)
+    other = do(stations.open_lending_station, facility=facility("东门书架", s.world.gh), group=s.world.committee)
     rule = {"kind": "book", "most": 3, "days": 20, "renewals": 1, "least_age": 0, "source": "议事会"}
-    do(setup.set_lending_rule, station=station, starts_on=s.today, **rule)
+    do(stations.set_lending_rule, station=station, starts_on=s.today, **rule)
     everywhere = {"everywhere": True, "allowed": "rules.set at street and things.lend", "by": s.clerk}
-    do(setup.set_lending_rule, station=station, starts_on=s.today, **rule, **everywhere)
+    do(stations.set_lending_rule, station=station, starts_on=s.today, **rule, **everywhere)
 
     copy = do(cataloguing.add_catalogue_item, facts=ItemDetails("三国演义"), station=station)
     _items, spare = do(cataloguing.add_copies, lines=[NewCopy(ItemDetails("水浒传"), station)])
@@ -88,9 +88,9 @@ def test_keeping_a_station(s: Scene) -> None:
 
 @who_may(
     {
-        waiting.request_book: f"{KEEPERS} or borrower",
-        waiting.request_home_collection: f"{KEEPERS} or borrower",
-        waiting.cancel_loan_request: f"{KEEPERS} or borrower",
+        waiting_list.request_book: f"{KEEPERS} or borrower",
+        waiting_list.request_home_collection: f"{KEEPERS} or borrower",
+        waiting_list.cancel_loan_request: f"{KEEPERS} or borrower",
         lending.hand_over_reservation: KEEPERS,
         lending.lend_copy: KEEPERS,
         lending.renew_loan: f"{KEEPERS} or borrower",
@@ -103,14 +103,17 @@ def test_lending_a_book(s: Scene) -> None:
     do, station, wang = partial(s.do, by=s.worker), open_station(s), s.world.wang
     s.party("borrower", wang)
     copy = cataloguing.add_catalogue_item(facts=ItemDetails("三国演义"), station=station, **s.system)
-    do(waiting.cancel_loan_request, loan=do(waiting.request_book, item=copy.item, person=wang, station=station))
+    do(
+        waiting_list.cancel_loan_request,
+        loan=do(waiting_list.request_book, item=copy.item, person=wang, station=station),
+    )
 
-    loan = waiting.request_book(item=copy.item, person=wang, station=station, **s.system)
+    loan = waiting_list.request_book(item=copy.item, person=wang, station=station, **s.system)
     do(lending.hand_over_reservation, loan=loan, copy=copy)
     s.wait(days=10)
     do(lending.renew_loan, loan=loan)
     do(lending.renew_loan, loan=loan, anyway=True, allowed=KEEPERS)
-    do(waiting.request_home_collection, loan=loan)
+    do(waiting_list.request_home_collection, loan=loan)
     do(lending.return_copy, copy=copy, station=station)
     do(lending.record_return_condition, loan=loan, look="封面破了")
     do(lending.mark_loan_lost, loan=do(lending.lend_copy, copy=copy, person=wang, station=station).loan)
@@ -118,35 +121,35 @@ def test_lending_a_book(s: Scene) -> None:
 
 @who_may(
     {
-        reserving.reserve_item: f"{KEEPERS} or borrower",
-        reserving.approve_reservation: f"{KEEPERS} but not borrower",
-        reserving.confirm_weekly_reservation: f"{KEEPERS} or borrower",
-        reserving.decline_reservation: KEEPERS,
+        reservations.reserve_item: f"{KEEPERS} or borrower",
+        reservations.approve_reservation: f"{KEEPERS} but not borrower",
+        reservations.confirm_weekly_reservation: f"{KEEPERS} or borrower",
+        reservations.decline_reservation: KEEPERS,
     }
 )
 def test_reserving_a_tool(s: Scene) -> None:
     do, station, wang = partial(s.do, by=s.worker), open_station(s), s.world.wang
     s.party("borrower", wang)
-    reserve = partial(do, reserving.reserve_item, person=wang)
+    reserve = partial(do, reservations.reserve_item, person=wang)
     ladder, drill, saw = (
         cataloguing.add_catalogue_item(facts=ItemDetails(title, kind="tool"), station=station, **s.system).item
         for title in ("梯子", "电钻", "锯子")
     )
     day = s.today + timedelta(days=3)
-    loan = reserve(item=ladder, wish=reserving.RequestedPeriod(day, day, weeks=2))[0]
-    do(reserving.approve_reservation, loan=loan)
-    do(reserving.confirm_weekly_reservation, loan=loan)
-    do(reserving.decline_reservation, loan=loan, answer="梯子坏了")
+    loan = reserve(item=ladder, wish=reservations.RequestedPeriod(day, day, weeks=2))[0]
+    do(reservations.approve_reservation, loan=loan)
+    do(reservations.confirm_weekly_reservation, loan=loan)
+    do(reservations.decline_reservation, loan=loan, answer="梯子坏了")
 
     # Whoever wants the thing herself on that day does not turn the other away.
     s.party("rival", s.world.li)
-    wish = reserving.RequestedPeriod(day, day)
-    reserving.reserve_item(item=ladder, person=s.world.li, wish=wish, **s.system)
-    (loan,) = reserving.reserve_item(item=ladder, person=wang, wish=wish, **s.system)
-    do(reserving.decline_reservation, loan=loan, answer="有人先要", allowed=f"{KEEPERS} but not rival")
-    (loan,) = reserving.reserve_item(item=ladder, person=wang, wish=wish, **s.system)
-    do(waiting.cancel_loan_request, loan=loan, allowed=f"{KEEPERS} or borrower but not rival")
+    wish = reservations.RequestedPeriod(day, day)
+    reservations.reserve_item(item=ladder, person=s.world.li, wish=wish, **s.system)
+    (loan,) = reservations.reserve_item(item=ladder, person=wang, wish=wish, **s.system)
+    do(reservations.decline_reservation, loan=loan, answer="有人先要", allowed=f"{KEEPERS} but not rival")
+    (loan,) = reservations.reserve_item(item=ladder, person=wang, wish=wish, **s.system)
+    do(waiting_list.cancel_loan_request, loan=loan, allowed=f"{KEEPERS} or borrower but not rival")
 
     # She cannot ask in the name of a group that she does not run, nor overrule the station's rule.
-    reserve(item=drill, wish=reserving.RequestedPeriod(day, day), group=s.world.property, allowed=KEEPERS)
-    reserve(item=saw, wish=reserving.RequestedPeriod(day, day + timedelta(days=90)), anyway=True, allowed=KEEPERS)
+    reserve(item=drill, wish=reservations.RequestedPeriod(day, day), group=s.world.property, allowed=KEEPERS)
+    reserve(item=saw, wish=reservations.RequestedPeriod(day, day + timedelta(days=90)), anyway=True, allowed=KEEPERS)

@@ -7,10 +7,12 @@ from datetime import date
 import pytest
 from django.http import Http404
 
-from mulin.apps.sharing.actions import boxes, cataloguing, lapsing, lending, setup, stocktaking, waiting
+from mulin.apps.sharing.actions import boxes, cataloguing, lending, request_expiry, stocktaking, waiting_list
+from mulin.apps.sharing.actions import stations as stations_actions
 from mulin.apps.sharing.actions.cataloguing import ItemDetails, NewCopy
 from mulin.apps.sharing.models import Copy, Loan, Turn
-from mulin.apps.sharing.queries import fairness, stations, stock
+from mulin.apps.sharing.queries import stations, yearly_totals
+from mulin.apps.sharing.queries import stocktaking as stocktaking_queries
 from mulin.apps.timebank.models import Help
 from mulin.core.notifications.models import Notification
 from mulin.core.people import personal_data
@@ -25,7 +27,7 @@ from tests.trust.test_eight_presses import at_once
 
 
 def ask(town: Town, copy: Copy, person: Person, *, to_door: bool = False) -> Loan:
-    return waiting.request_book(
+    return waiting_list.request_book(
         item=copy.item, person=person, station=copy.station, to_door=to_door, by=own(person), now=town.now
     )
 
@@ -45,7 +47,7 @@ def test_a_returned_book_goes_to_who_asked_first_then_to_the_next(town: Town) ->
     assert "老街" not in Notification.objects.get(person=wang).text
     assert town.lend(book, li).against == ["这一本是给排在前面的读者留的。"]
     ring_everybody(town.now)
-    lapsing.expire_loan_requests(now=town.after(days=11).now)
+    request_expiry.expire_loan_requests(now=town.after(days=11).now)
     assert states() == [("周守书", "back"), ("王桂芳", "dropped"), ("李志强", "ready")]
     town.lend(book, wang, anyway=True)
     assert states()[2:] == [("李志强", "asked"), ("王桂芳", "out")]
@@ -74,7 +76,7 @@ def test_the_most_specific_rule_holds_alone_from_its_day(town: Town) -> None:
 
     def rule(days: int, starts_on: date = today, **more: object) -> None:
         figures = {"most": 2, "renewals": 0, "least_age": 0, "source": f"定了{days}"}
-        setup.set_lending_rule(
+        stations_actions.set_lending_rule(
             station=town.city, kind="book", days=days, starts_on=starts_on, **figures, **more, **town.how
         )
 
@@ -120,9 +122,11 @@ def test_a_stocktake_over_two_days(town: Town) -> None:
     town.after(days=1).back(later)
     scans = [c.barcode, c.barcode, foreign.barcode, stands.barcode]
     assert stocktaking.record_stocktake_scans(station=town.city, scans=scans, **town.how) == [stands]
-    running = stock.find_running_stocktake(town.city)
-    assert stock.compute_stocktake_findings(running) == stock.StocktakeFindings(5, stands, [foreign], [b], ["4711"])
-    assert list(stock.list_missing_copies(running)) == [gone]
+    running = stocktaking_queries.find_running_stocktake(town.city)
+    assert stocktaking_queries.compute_stocktake_findings(running) == stocktaking_queries.StocktakeFindings(
+        5, stands, [foreign], [b], ["4711"]
+    )
+    assert list(stocktaking_queries.list_missing_copies(running)) == [gone]
     stocktaking.finish_stocktake(station=town.city, write_off=True, **town.how)
     assert list(Copy.objects.filter(state="lost")) == [gone]
     assert town.back(gone).found
@@ -140,7 +144,7 @@ def test_books_for_one_door_are_one_errand_without_titles(town: Town) -> None:
         "送书上门：到桂花图书室拿书",
     )
     for loan, state in zip(loans, ("asked", "dropped"), strict=True):
-        waiting.cancel_loan_request(loan=loan, by=own(wang), now=town.now)
+        waiting_list.cancel_loan_request(loan=loan, by=own(wang), now=town.now)
         assert Help.objects.get().state == state
 
 
@@ -168,6 +172,6 @@ def test_the_year_shows_sums_of_ten_and_more(town: Town) -> None:
     for person in [town.keeper] * 10 + [town.world.wang] * 9:
         town.lend(book, person)
         town.back(book)
-    year = fairness.compute_annual_lending_totals(to_local_date(town.now).year)
+    year = yearly_totals.compute_annual_lending_totals(to_local_date(town.now).year)
     assert year.homes == [("桂花新村社区", [None, 10, None, None]), ("银杏里社区", [None, None, 10, None])]
     assert year.kinds[0] == ("图书", [10, None])

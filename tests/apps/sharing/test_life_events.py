@@ -6,7 +6,7 @@ from datetime import time
 
 import pytest
 
-from mulin.apps.sharing.actions import reserving
+from mulin.apps.sharing.actions import reservations
 from mulin.apps.sharing.models import Loan
 from mulin.core.notifications.models import Notification
 from mulin.core.people.actions import merge_people, record_departure, undo_departure, unmerge_people
@@ -60,12 +60,12 @@ def test_what_was_given_to_another_meanwhile_stays_given(town: Town) -> None:
 
 def test_a_group_hears_that_its_room_went_with_whoever_booked_it(town: Town) -> None:
     room, team = town.add_room("活动室"), town.village.group
-    wish = reserving.RequestedPeriod(*[day("2027-03-05")] * 2, time(9), time(11))
-    reserving.reserve_item(item=room.item, person=town.world.wang, group=team, wish=wish, **town.how)
+    wish = reservations.RequestedPeriod(*[day("2027-03-05")] * 2, time(9), time(11))
+    reservations.reserve_item(item=room.item, person=town.world.wang, group=team, wish=wish, **town.how)
     record_departure(person=town.world.wang, **town.how)
     assert "预约已取消" in Notification.objects.get(person=town.keeper).text
     assert Vacancy.objects.get().title == "替书屋小组借“活动室”的人"
-    reserving.reserve_item(item=room.item, person=town.keeper, group=team, wish=wish, **town.how)
+    reservations.reserve_item(item=room.item, person=town.keeper, group=team, wish=wish, **town.how)
     assert not Vacancy.objects.exists()
 
 

@@ -12,12 +12,12 @@ from django.test import Client
 from django.urls import reverse
 from PIL import Image, ImageFilter
 
-from mulin.apps.sharing.desk import line
+from mulin.apps.sharing.desk import counter
 from mulin.apps.sharing.models import Copy, Item, Loan
 from mulin.apps.sharing.queries import scanning
 from mulin.core.access.models import Look
 from mulin.core.people.actions import record_departure
-from mulin.core.records import owed
+from mulin.core.records import tasks
 from tests.apps.sharing.shelves import DAY, Town, card, sound, with_card
 from tests.browsers import signed_in
 from tests.engines.typeset.pdf_text import text_of
@@ -78,7 +78,7 @@ def test_a_reader_who_left_the_counter_gets_nothing_more(town: Town, desk: Desk,
     desk.scan("没这个人 9-999")
     desk.scan(book.barcode)
     desk.scan(card(town.world.wang))
-    monkeypatch.setattr(line, "AT_THE_COUNTER", -DAY)
+    monkeypatch.setattr(counter, "AT_THE_COUNTER", -DAY)
     desk.scan(book.barcode)
     assert not out()
 
@@ -160,7 +160,7 @@ def test_who_moved_away_is_on_the_list_and_on_no_page_of_her_neighbours(town: To
         (wang.uuid, "phone"),
     ]
     assert [
-        task.text for task in owed.list_open_tasks(town.world.stranger, now=town.now) if "sharing" in task.kind.name
+        task.text for task in tasks.list_open_tasks(town.world.stranger, now=town.now) if "sharing" in task.kind.name
     ] == ["银杏书屋"]
     neighbour = with_card(town.world.li)
     assert "王桂芳" not in neighbour.get(reverse("sharing:item", args=[book.item.uuid])).content.decode()

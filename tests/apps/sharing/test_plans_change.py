@@ -6,14 +6,15 @@ from datetime import date
 
 import pytest
 
-from mulin.apps.sharing.actions import cataloguing, lending, reserving, waiting
+from mulin.apps.sharing.actions import cataloguing, lending, reservations, waiting_list
 from mulin.apps.sharing.models import Copy, Loan, Station
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import appoint_to_office, end_office
 from mulin.core.groups.models import Office
 from mulin.core.notifications.models import Notification
 from mulin.core.places.models import Facility
-from mulin.core.records import calendar, owed, retention
+from mulin.core.records import calendar, retention
+from mulin.core.records import tasks as records_tasks
 from mulin.project.tick import run_minute_tick
 from tests.apps.sharing.shelves import Town, own, sound, stored
 from tests.browsers import signed_in
@@ -40,7 +41,7 @@ def hears(town: Town, person, when: str = "") -> list[str]:
 
 def tasks(town: Town) -> list[str]:
     run_minute_tick(town.now)
-    return [task.text for task in owed.list_open_tasks(town.world.clerk, now=town.now, only="sharing.setback")]
+    return [task.text for task in records_tasks.list_open_tasks(town.world.clerk, now=town.now, only="sharing.setback")]
 
 
 def set_state(town: Town, copy: Copy, state: str) -> None:
@@ -155,7 +156,7 @@ def test_a_kept_book_waits_until_she_has_been_told(town: Town) -> None:
 
 def test_a_book_that_nobody_brought_to_her_door_stays_hers(town: Town) -> None:
     wang, book = town.world.wang, town.add("老街")
-    loan = waiting.request_book(
+    loan = waiting_list.request_book(
         item=book.item, person=wang, station=town.city, to_door=True, by=own(wang), now=town.now
     )
     assert tasks(town.at("2027-03-12 09:00")) == ["桂花图书室 · 还没有人送书上门"]
@@ -278,4 +279,4 @@ def test_the_dates_of_a_room_that_was_closed_by_mistake_are_asked_for_again(town
 
 def test_a_request_is_not_agreed_to_once_its_hours_are_over(town: Town) -> None:
     (loan,) = town.reserve(town.add_room("活动室"), town.world.wang, "2027-03-01", hours=(14, 16))
-    assert "已经过了" in refusal_of(reserving.approve_reservation, loan=loan, **town.at("2027-03-01 16:00").how)
+    assert "已经过了" in refusal_of(reservations.approve_reservation, loan=loan, **town.at("2027-03-01 16:00").how)

@@ -6,8 +6,8 @@ from datetime import time
 
 import pytest
 
-from mulin.apps.sharing.actions import lapsing, reserving, waiting
-from mulin.apps.sharing.actions.reserving import RequestedPeriod
+from mulin.apps.sharing.actions import request_expiry, reservations, waiting_list
+from mulin.apps.sharing.actions.reservations import RequestedPeriod
 from mulin.apps.sharing.models import Loan, Turn
 from mulin.apps.sharing.queries import loans
 from mulin.core.notifications.models import Notification
@@ -72,8 +72,8 @@ def test_a_tool_is_reserved_for_at_most_seven_days_both_ends_counted(town: Town)
         "wish": RequestedPeriod(day("2027-04-10"), day("2027-04-17")),
         **town.how,
     }
-    assert "一次最多借 7 天" in refusal_of(reserving.reserve_item, **long)
-    assert reserving.reserve_item(anyway=True, **long)[0].overruled
+    assert "一次最多借 7 天" in refusal_of(reservations.reserve_item, **long)
+    assert reservations.reserve_item(anyway=True, **long)[0].overruled
 
 
 def test_three_requests_for_tools_are_open_at_once_and_a_weekly_one_counts_once(town: Town) -> None:
@@ -83,9 +83,9 @@ def test_three_requests_for_tools_are_open_at_once_and_a_weekly_one_counts_once(
     weekly = town.reserve(ladder, wang, "2027-03-02", weeks=4)
     assert [refusal_of(town.reserve, ladder, wang, on) for on in ("2027-03-03", "2027-03-04")] == ["", ""]
     assert "已经有 3 件，一次最多 3 件" in refusal_of(town.reserve, ladder, wang, "2027-03-05")
-    waiting.cancel_loan_request(loan=weekly[1], **town.how)
+    waiting_list.cancel_loan_request(loan=weekly[1], **town.how)
     assert [stored(loan).state for loan in weekly] == ["asked", "dropped", "asked", "asked"]
-    waiting.cancel_loan_request(loan=weekly[0], whole=True, **town.how)
+    waiting_list.cancel_loan_request(loan=weekly[0], whole=True, **town.how)
     assert refusal_of(town.reserve, ladder, wang, "2027-03-05") == ""
 
 
@@ -116,13 +116,13 @@ def test_a_room_is_lent_up_to_its_last_day(town: Town) -> None:
     Facility.objects.filter(name="礼堂").update(ends_on=day("2027-03-09"))
     assert "不开了" in refusal_of(town.reserve, hall, wang, "2027-03-03", weeks=2)
     rows = town.promise(hall, wang, "2027-03-02", weeks=2)
-    lapsing.expire_loan_requests(now=town.now)
+    request_expiry.expire_loan_requests(now=town.now)
     assert [stored(loan).state for loan in rows] == ["ready", "ready"]
     Facility.objects.filter(name="礼堂").update(ends_on=day("2027-03-08"))
-    lapsing.expire_loan_requests(now=town.now)
+    request_expiry.expire_loan_requests(now=town.now)
     assert [stored(loan).state for loan in rows] == ["ready", "missed"]
     Facility.objects.filter(name="礼堂").update(ends_on=day("2027-03-02"))
-    lapsing.expire_loan_requests(now=moment("2027-03-03"))
+    request_expiry.expire_loan_requests(now=moment("2027-03-03"))
     assert stored(rows[0]).state == "back"
 
 
@@ -131,8 +131,8 @@ def test_of_equals_the_earlier_request_goes_first(town: Town) -> None:
     (later,) = town.at("2027-03-01 09:01").reserve(ladder, town.world.wang, "2027-03-10")
     (earlier,) = town.at("2027-03-01 09:00").reserve(ladder, town.world.li, "2027-03-10")
     (next_day,) = town.reserve(ladder, town.keeper, "2027-03-11")
-    assert reserving.approve_reservation(loan=later, **town.how) == reserving.ApprovalResult([], [], [later])
-    assert reserving.approve_reservation(loan=earlier, **town.how) == reserving.ApprovalResult([earlier], [], [])
+    assert reservations.approve_reservation(loan=later, **town.how) == reservations.ApprovalResult([], [], [later])
+    assert reservations.approve_reservation(loan=earlier, **town.how) == reservations.ApprovalResult([earlier], [], [])
     assert [(stored(loan).state, stored(loan).why) for loan in (later, next_day)] == [
         ("missed", "earlier"),
         ("asked", ""),
@@ -143,10 +143,10 @@ def test_of_three_who_want_two_ladders_only_the_last_is_behind(town: Town) -> No
     ladder, people = town.add("梯子", kind="tool", count=2), (town.world.wang, town.world.li, town.keeper)
     Turn.objects.create(item=ladder.item, person=people[0], year=2027)
     last, first, second = (town.reserve(ladder, person, "2027-03-10")[0] for person in people)
-    assert reserving.approve_reservation(loan=last, **town.how).behind == [last]
-    assert reserving.approve_reservation(loan=second, **town.how).given == [second]
+    assert reservations.approve_reservation(loan=last, **town.how).behind == [last]
+    assert reservations.approve_reservation(loan=second, **town.how).given == [second]
     assert stored(last).state == "asked"
-    assert reserving.approve_reservation(loan=first, **town.how).given == [first]
+    assert reservations.approve_reservation(loan=first, **town.how).given == [first]
     assert (stored(last).state, stored(last).why) == ("missed", "turn")
 
 
@@ -172,13 +172,13 @@ def test_a_request_ends_the_day_after_its_last_day(town: Town) -> None:
         *town.promise(town.add("梯子", kind="tool"), wang, "2027-03-02"),
         *town.promise(town.add_room("礼堂"), wang, "2027-03-02", hours=(14, 16)),
     ]
-    lapsing.expire_loan_requests(now=moment("2027-03-02 23:59"))
+    request_expiry.expire_loan_requests(now=moment("2027-03-02 23:59"))
     assert [(stored(loan).state, stored(loan).confirm_by) for loan in rows] == [
         ("asked", None),
         ("ready", None),
         ("ready", None),
     ]
-    lapsing.expire_loan_requests(now=moment("2027-03-03 00:00"))
+    request_expiry.expire_loan_requests(now=moment("2027-03-03 00:00"))
     assert [(stored(loan).state, stored(loan).why, stored(loan).out_at) for loan in rows] == [
         ("missed", "lapsed", None),
         ("dropped", "lapsed", None),
@@ -199,7 +199,7 @@ def test_a_request_is_to_be_answered_the_next_day_and_its_dates_count_once(town:
 
 
 def count_reminders(when: str) -> int:
-    lapsing.expire_loan_requests(now=moment(when))
+    request_expiry.expire_loan_requests(now=moment(when))
     return Notification.objects.filter(text__contains="您还来吗").count()
 
 
@@ -210,14 +210,14 @@ def test_a_weekly_taker_has_91_days_to_confirm_and_is_reminded_14_days_before(to
     ring_everybody(moment("2027-05-17 09:00"))
     assert count_reminders("2027-05-31 23:59") == 1
     assert [stored(loan).state for loan in rows] == ["ready"] * 3
-    lapsing.expire_loan_requests(now=moment("2027-06-01 00:00"))
+    request_expiry.expire_loan_requests(now=moment("2027-06-01 00:00"))
     assert [(stored(loan).state, stored(loan).why) for loan in rows] == [("back", ""), *[("dropped", "silent")] * 2]
 
 
 def test_confirming_gives_91_days_from_that_day(town: Town) -> None:
     rows = town.promise(town.add_room("礼堂"), town.world.wang, "2027-09-01", weeks=2)
-    lapsing.expire_loan_requests(now=moment("2027-05-17"))
-    assert reserving.confirm_weekly_reservation(loan=rows[0], **town.at("2027-05-20 00:30").how) == day("2027-08-19")
+    request_expiry.expire_loan_requests(now=moment("2027-05-17"))
+    assert reservations.confirm_weekly_reservation(loan=rows[0], **town.at("2027-05-20 00:30").how) == day("2027-08-19")
     assert set(Loan.objects.values_list("confirm_by", "reminded")) == {(day("2027-08-19"), False)}
 
 

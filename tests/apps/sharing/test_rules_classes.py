@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from mulin.apps.sharing.rules import classes
-from mulin.apps.sharing.rules.classes import compute_shelf_key, parse_call_number
+from mulin.apps.sharing.rules import call_numbers
+from mulin.apps.sharing.rules.call_numbers import compute_shelf_key, parse_call_number
 from tests.figures import refusal_of
 
 
 def test_call_numbers_are_kept_in_one_form() -> None:
-    classes._map_class_names_to_letters.cache_clear()
+    call_numbers._map_class_names_to_letters.cache_clear()
     read = {
         " ": "",
         "ｉ247.5 ／ 12": "I247.5/12",

@@ -8,7 +8,7 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from mulin.apps.sharing.models import Loan, Rule
-from mulin.apps.sharing.rules.terms import (
+from mulin.apps.sharing.rules.lending_terms import (
     LendingTerms,
     count_spare_copies,
     get_requested_span,

@@ -7,9 +7,10 @@ import pytest
 from mulin.apps.sharing import news
 from mulin.apps.sharing.actions import boxes, stocktaking
 from mulin.apps.sharing.models import Box, Copy
-from mulin.apps.sharing.queries import catalogue, stock
+from mulin.apps.sharing.queries import catalogue
+from mulin.apps.sharing.queries import stocktaking as stocktaking_queries
 from mulin.core.gate import SYSTEM
-from mulin.core.news import NewsPeriod
+from mulin.core.publications.news import NewsPeriod
 from mulin.project.imports.lists import IMPORT_TYPES, import_list
 from mulin.project.spreadsheet import read_spreadsheet
 from mulin.project.spreadsheet.fields import BOOKS, guess_column_mapping
@@ -109,7 +110,9 @@ def test_what_reached_the_shelf_after_a_stocktake_began_is_not_missing(town: Tow
     scanned, missing = town.add("甲"), town.add("乙")
     stocktaking.record_stocktake_scans(station=town.city, scans=[scanned.barcode, "4711"], **town.how)
     town.at("2027-03-01 07:01").add("丙")
-    assert list(stock.list_missing_copies(stock.find_running_stocktake(town.city))) == [missing]
+    assert list(stocktaking_queries.list_missing_copies(stocktaking_queries.find_running_stocktake(town.city))) == [
+        missing
+    ]
     ended = stocktaking.finish_stocktake(station=town.city, **town.how)
     assert (ended.seen, ended.missing, ended.ended_at) == (1, 1, town.now)
     assert not Copy.objects.filter(state="lost").exists()

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from mulin.apps.sharing.models import Loan, Turn
-from mulin.apps.sharing.queries import fairness
+from mulin.apps.sharing.queries import yearly_totals
 from mulin.core.records import figures, retention
 from tests.apps.sharing.shelves import Town, stored
 from tests.figures import day, moment
@@ -13,7 +13,7 @@ JUNE = moment("2027-06-01")
 
 
 def test_sums_below_ten_are_hidden() -> None:
-    assert [fairness.suppress_small_count(count) for count in (0, 9, 10, 11)] == [None, None, 10, 11]
+    assert [yearly_totals.suppress_small_count(count) for count in (0, 9, 10, 11)] == [None, None, 10, 11]
 
 
 def test_a_year_is_summed_by_community_and_by_direction(town: Town) -> None:
@@ -29,7 +29,7 @@ def test_a_year_is_summed_by_community_and_by_direction(town: Town) -> None:
     town.record(book, from_path=CITY, to_path=VILLAGE, closed_at=moment("2028-01-01"), state="missed")
     for when in ("2026-12-31 23:59", "2027-01-01 00:00", "2027-12-31 23:59", "2028-01-01 00:00"):
         town.record(book, from_path=CITY, to_path=CITY, out_at=moment(when))
-    assert fairness.compute_annual_lending_totals(2027) == fairness.AnnualLendingTotals(
+    assert yearly_totals.compute_annual_lending_totals(2027) == yearly_totals.AnnualLendingTotals(
         homes=[("桂花新村社区", [12, 23, 13, None]), ("银杏里社区", [None, 13, 23, 14])],
         kinds=[("图书", [23, None]), ("工具", [None, 13]), ("车辆", [None, None]), ("场地", [None, None])],
         lost=12,

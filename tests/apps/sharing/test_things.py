@@ -9,8 +9,8 @@ import pytest
 from django.test import Client
 from django.urls import reverse
 
-from mulin.apps.sharing.actions import lapsing, lending, reserving, waiting
-from mulin.apps.sharing.actions.reserving import RequestedPeriod
+from mulin.apps.sharing.actions import lending, request_expiry, reservations, waiting_list
+from mulin.apps.sharing.actions.reservations import RequestedPeriod
 from mulin.apps.sharing.models import Copy, Loan
 from mulin.apps.timebank.models import Help, Skill
 from mulin.core.meetings import actions as meetings
@@ -28,11 +28,11 @@ from tests.world import photo
 def want(town: Town, copy: Copy, person: Person, days: int, *hours: int, weeks: int = 1) -> list[Loan]:
     day = to_local_date(town.now) + days * DAY
     wish = RequestedPeriod(day, day, *map(time, hours), weeks=weeks)
-    return reserving.reserve_item(item=copy.item, person=person, wish=wish, by=own(person), now=town.now)
+    return reservations.reserve_item(item=copy.item, person=person, wish=wish, by=own(person), now=town.now)
 
 
-def agree(town: Town, rows: list[Loan]) -> reserving.ApprovalResult:
-    return reserving.approve_reservation(loan=rows[0], **town.how)
+def agree(town: Town, rows: list[Loan]) -> reservations.ApprovalResult:
+    return reservations.approve_reservation(loan=rows[0], **town.how)
 
 
 def hall(town: Town) -> Copy:
@@ -85,14 +85,14 @@ def test_two_ladders_serve_two_and_a_promised_day_shortens_a_loan_at_the_desk(to
 def test_a_weekly_taker_says_each_quarter_that_she_still_comes(town: Town) -> None:
     rows = want(town, hall(town), town.world.wang, 1, 9, 11, weeks=40)
     agree(town, rows)
-    lapsing.expire_loan_requests(now=town.after(days=80).now)
+    request_expiry.expire_loan_requests(now=town.after(days=80).now)
     assert Notification.objects.filter(text__contains="您还来吗").count() == 1
-    reserving.confirm_weekly_reservation(loan=rows[-1], by=own(town.world.wang), now=town.now)
+    reservations.confirm_weekly_reservation(loan=rows[-1], by=own(town.world.wang), now=town.now)
     for days in (15, 65):
-        lapsing.expire_loan_requests(now=town.after(days=days).now)
+        request_expiry.expire_loan_requests(now=town.after(days=days).now)
         assert not Loan.objects.filter(state="dropped").exists()
     ring_everybody(town.now)
-    lapsing.expire_loan_requests(now=town.after(days=15).now)
+    request_expiry.expire_loan_requests(now=town.after(days=15).now)
     assert set(Loan.objects.values_list("state", "why")) == {("back", ""), ("dropped", "silent")}
 
 
@@ -104,9 +104,9 @@ def test_a_child_gets_no_tricycle_and_no_keeper_answers_his_own_request(town: To
     his, hers = want(town, tricycle, town.keeper, 1), want(town, tricycle, town.world.wang, 1)
     how: dict[str, Any] = {"by": own(town.keeper), "now": town.now}
     with pytest.raises(Refusal, match="您自己"):
-        reserving.approve_reservation(loan=his[0], **how)
+        reservations.approve_reservation(loan=his[0], **how)
     with pytest.raises(Refusal, match="您自己"):
-        reserving.decline_reservation(loan=hers[0], answer="不行", **how)
+        reservations.decline_reservation(loan=hers[0], answer="不行", **how)
 
 
 def test_handed_over_and_taken_back_broken_with_a_photo(town: Town) -> None:
@@ -149,7 +149,7 @@ def told(person: Person) -> str:
 
 def test_she_is_told_when_what_was_kept_for_her_goes_to_another(town: Town) -> None:
     book, ladder, wang = town.add("老街"), town.add("梯子", kind="tool"), town.world.wang
-    waiting.request_book(item=book.item, person=wang, station=town.city, by=own(wang), now=town.now)
+    waiting_list.request_book(item=book.item, person=wang, station=town.city, by=own(wang), now=town.now)
     agree(town, want(town, ladder, wang, 0))
     for copy, thing in ((book, "图书"), (ladder, "“梯子”")):
         assert town.lend(copy, town.world.li, anyway=True).loan
@@ -161,9 +161,9 @@ def test_a_keeper_cancels_no_rival_of_his_own_and_none_unheard(town: Town) -> No
     (hers,), (his,) = (want(town, ladder, person, 2) for person in (wang, town.keeper))
     how = {"by": own(town.keeper), "now": town.now}
     with pytest.raises(Refusal, match="您自己也要借"):
-        waiting.cancel_loan_request(loan=hers, **how)
+        waiting_list.cancel_loan_request(loan=hers, **how)
     for loan in (his, hers):
-        waiting.cancel_loan_request(loan=loan, **how)
+        waiting_list.cancel_loan_request(loan=loan, **how)
     assert "取消了" in told(wang)
     assert not Notification.objects.filter(person=town.keeper).exists()
 
@@ -174,7 +174,7 @@ def test_a_room_that_closed_is_not_lent_and_its_takers_are_told(town: Town) -> N
     Facility.objects.filter(name="礼堂").update(ends_on=to_local_date(town.now) + DAY)
     with pytest.raises(Refusal, match="不开了"):
         want(town, room, town.world.li, 2)
-    lapsing.expire_loan_requests(now=town.now)
+    request_expiry.expire_loan_requests(now=town.now)
     assert list(Loan.objects.order_by("starts_at").values_list("state", flat=True)) == ["ready", "missed", "missed"]
     assert "不开了" in told(wang)
 

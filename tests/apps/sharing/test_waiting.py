@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from mulin.apps.sharing.actions import lapsing, waiting
+from mulin.apps.sharing.actions import request_expiry, waiting_list
 from mulin.apps.sharing.models import Loan
 from mulin.apps.sharing.queries import loans
 from mulin.core.events import PersonStayed
@@ -27,9 +27,9 @@ def standing(loan: Loan) -> tuple[str, str]:
 def test_a_free_copy_is_kept_for_ten_days_and_then_for_the_next_reader(town: Town) -> None:
     book = town.add("老街")
     first, second = town.ask(book, town.world.wang), town.ask(book, town.world.li)
-    lapsing.expire_loan_requests(now=moment("2027-03-11 23:59"))
+    request_expiry.expire_loan_requests(now=moment("2027-03-11 23:59"))
     assert [standing(first), standing(second)] == [("ready", "2027-03-11"), ("asked", "2027-05-30")]
-    lapsing.expire_loan_requests(now=moment("2027-03-12 00:00"))
+    request_expiry.expire_loan_requests(now=moment("2027-03-12 00:00"))
     assert [standing(first), standing(second)] == [("dropped", "2027-03-11"), ("ready", "2027-03-22")]
     assert "3月22日以前来拿" in Notification.objects.get(person=town.world.li).text
 
@@ -39,9 +39,9 @@ def test_a_request_lapses_after_ninety_days_and_asking_again_does_not_prolong_it
     town.lend(book, town.keeper)
     loan = town.ask(book, town.world.wang)
     town.at("2027-04-01 10:00").ask(book, town.world.wang)
-    lapsing.expire_loan_requests(now=moment("2027-05-30 23:59"))
+    request_expiry.expire_loan_requests(now=moment("2027-05-30 23:59"))
     assert standing(loan) == ("asked", "2027-05-30")
-    lapsing.expire_loan_requests(now=moment("2027-05-31 00:00"))
+    request_expiry.expire_loan_requests(now=moment("2027-05-31 00:00"))
     assert (stored(loan).state, stored(loan).why, stored(loan).closed_at) == ("missed", "lapsed", moment("2027-05-31"))
 
 
@@ -57,7 +57,7 @@ def test_the_30_days_of_a_kept_book_begin_when_it_is_fetched(town: Town) -> None
     loan = town.ask(book, town.world.wang)
     town.at("2027-03-09 10:00").lend(book, town.world.wang)
     assert standing(loan) == ("out", "2027-04-07")
-    lapsing.expire_loan_requests(now=moment("2027-06-01"))
+    request_expiry.expire_loan_requests(now=moment("2027-06-01"))
     assert standing(loan) == ("out", "2027-04-07")
 
 
@@ -82,7 +82,7 @@ def test_a_reader_waits_for_at_most_five_books_unless_a_keeper_asks_for_her(town
     assert "已经有 5 件，一次最多 5 件" in refusal_of(town.ask, books[5], wang)
     assert refusal_of(town.ask, books[0], wang) == ""
     assert refusal_of(town.ask, books[6], wang) == "这本书已经借着了。"
-    assert waiting.request_book(item=books[5].item, person=wang, station=town.city, **town.how).state == "ready"
+    assert waiting_list.request_book(item=books[5].item, person=wang, station=town.city, **town.how).state == "ready"
 
 
 def test_a_least_age_holds_for_waiting_too(town: Town) -> None:
@@ -94,13 +94,13 @@ def test_a_least_age_holds_for_waiting_too(town: Town) -> None:
 
 def mark_as_left(town: Town, person: Person) -> None:
     Person.objects.filter(pk=person.pk).update(left_on=day("2027-03-02"))
-    lapsing.expire_loan_requests(now=town.at("2027-03-02 10:00").now)
+    request_expiry.expire_loan_requests(now=town.at("2027-03-02 10:00").now)
 
 
 def undo_leaving(town: Town, person: Person, when: str) -> None:
     Person.objects.filter(pk=person.pk).update(left_on=None)
     event = PersonStayed(person=str(person.uuid), left_at=moment("2027-03-02 10:00"), at=town.at(when).now)
-    lapsing.on_person_stayed(event)
+    request_expiry.on_person_stayed(event)
 
 
 def test_undoing_a_departure_restores_the_requests_that_are_not_over(town: Town) -> None:

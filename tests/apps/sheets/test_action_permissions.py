@@ -5,7 +5,7 @@ from __future__ import annotations
 from mulin.apps.sheets.actions import collections, fills
 from mulin.apps.sheets.models import Answer, Fill
 from mulin.apps.sheets.queries.fills import open_stored_fill
-from mulin.apps.sheets.queries.opening import OpenForm
+from mulin.apps.sheets.queries.form_loading import OpenForm
 from tests.actions.scene import Scene, who_may
 from tests.apps.sheets.desks import build_sheet
 

@@ -9,7 +9,7 @@ from django.utils import timezone
 
 from mulin.apps.sheets.models import Answer, Collection, Fill
 from mulin.core.people.models import Handover, Mark
-from mulin.core.records import owed
+from mulin.core.records import tasks
 from mulin.core.records.days import to_local_date
 from tests.apps.sheets.desks import Desk, build_sheet, read_rows, read_text
 from tests.apps.sheets.test_counts import BY_COMMUNITY, GH, HB, JUNE, QS
@@ -36,7 +36,7 @@ def start(desk: Desk, path: str) -> None:
 def list_tasks(viewer) -> list[str]:
     return [
         task.kind.name
-        for task in owed.list_open_tasks(viewer, now=timezone.now())
+        for task in tasks.list_open_tasks(viewer, now=timezone.now())
         if task.kind.name.startswith("sheets")
     ]
 

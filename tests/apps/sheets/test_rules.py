@@ -6,10 +6,10 @@ from datetime import date
 
 import pytest
 
-from mulin.apps.sheets.queries.proposing import propose_reference_date
-from mulin.apps.sheets.rules import headings, labels, spellings
+from mulin.apps.sheets.queries.initial_setup import propose_reference_date
+from mulin.apps.sheets.rules import headings, labels, value_formats
 from mulin.apps.sheets.rules.setup import Slot, SlotAssignment
-from mulin.apps.sheets.rules.spellings import Word
+from mulin.apps.sheets.rules.value_formats import Word
 from mulin.core.people import facts
 from mulin.engines.workbook import Column
 
@@ -107,7 +107,7 @@ def test_labels_of_counts(catalogue, label, expected):
     ],
 )
 def test_spellings(value, column, expected):
-    spelt = spellings.format_value_for_slot(value, build_slot("某列", **column), SlotAssignment())
+    spelt = value_formats.format_value_for_slot(value, build_slot("某列", **column), SlotAssignment())
     assert (spelt.value, spelt.asks) == expected
 
 

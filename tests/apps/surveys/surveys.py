@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import timedelta
 
-from mulin.apps.surveys.actions import answers, population, running, sampling
+from mulin.apps.surveys.actions import answers, lifecycle, population, sampling
 from mulin.apps.surveys.actions.answers import FilledForm
-from mulin.apps.surveys.actions.running import SurveyPlan
+from mulin.apps.surveys.actions.lifecycle import SurveyPlan
 from mulin.apps.surveys.models import Invitation, Survey
 from mulin.apps.surveys.queries.surveys import get_invitation_code
 from mulin.apps.surveys.rules import questions as rules
@@ -75,9 +75,9 @@ def prepared(place: Place, by: Viewer, questions: Sequence[Question] = QUESTIONS
         closes_on=today + timedelta(days=14),
         **more,
     )
-    survey = running.create_survey(plan=plan, by=by, now=NOON)
+    survey = lifecycle.create_survey(plan=plan, by=by, now=NOON)
     for asked in questions:
-        running.add_survey_question(number=survey.thread.number, asked=asked, by=by)
+        lifecycle.add_survey_question(number=survey.thread.number, asked=asked, by=by)
     return survey
 
 
@@ -93,7 +93,7 @@ def asked_of(place: Place, by: Viewer, total: int, **more: object) -> Survey:
     sampling.announce_sampling_method(number=number, seed="秋天的柿子", total=total, fixed=False, by=by, now=NOON)
     record_daily_checksum(to_local_date(NOON), now=later(days=1))
     sampling.draw_survey_sample(number=number, by=by, now=later(days=1))
-    return running.open_survey(number=number, by=by, now=later(days=1))
+    return lifecycle.open_survey(number=number, by=by, now=later(days=1))
 
 
 def codes(survey: Survey) -> list[str]:
@@ -103,7 +103,7 @@ def codes(survey: Survey) -> list[str]:
 
 def few(place: Place, by: Viewer) -> Survey:
     """A second one, answered by twelve, closed and published."""
-    return running.publish_survey_results(number=closed(place, by).thread.number, by=by, now=later(days=4))
+    return lifecycle.publish_survey_results(number=closed(place, by).thread.number, by=by, now=later(days=4))
 
 
 def closed(place: Place, by: Viewer) -> Survey:
@@ -112,13 +112,13 @@ def closed(place: Place, by: Viewer) -> Survey:
     number = survey.thread.number
     sampling.announce_sampling_method(number=number, seed="又一句", total=12, fixed=False, by=by, now=NOON)
     sampling.draw_survey_sample(number=number, by=by, now=later(days=1))
-    running.open_survey(number=number, by=by, now=later(days=1))
+    lifecycle.open_survey(number=number, by=by, now=later(days=1))
     for code in codes(survey):
         filled = FilledForm("60-74", {"q1": [1]})
         answers.record_survey_answer(
             number=number, code=code, filled=filled, door="web", by=ANONYMOUS, now=later(days=2)
         )
-    return running.close_survey(number=number, by=by, now=later(days=3))
+    return lifecycle.close_survey(number=number, by=by, now=later(days=3))
 
 
 def finished(place: Place, by: Viewer, total: int, **more: object) -> Survey:
@@ -153,5 +153,5 @@ def finished(place: Place, by: Viewer, total: int, **more: object) -> Survey:
         answers.record_survey_answer(
             number=number, code=code, filled=filled, door=door, by=ANONYMOUS, now=later(days=2)
         )
-    running.close_survey(number=number, by=by, now=later(days=3))
-    return running.publish_survey_results(number=number, by=by, now=later(days=4))
+    lifecycle.close_survey(number=number, by=by, now=later(days=3))
+    return lifecycle.publish_survey_results(number=number, by=by, now=later(days=4))

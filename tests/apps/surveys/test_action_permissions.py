@@ -6,7 +6,7 @@ from dataclasses import replace
 from datetime import timedelta
 from functools import partial
 
-from mulin.apps.surveys.actions import answers, changes, population, running, sampling, yearly
+from mulin.apps.surveys.actions import answers, editing, lifecycle, population, sampling, yearly
 from mulin.apps.surveys.models import SurveyWords
 from mulin.apps.surveys.rules.questions import Question
 from mulin.apps.voice.actions.intake import ANONYMOUS
@@ -16,46 +16,46 @@ RUNNER = "survey.run"
 RECORDER = "voice.record"
 
 
-def plan(s: Scene) -> running.SurveyPlan:
-    return running.SurveyPlan("您需要什么", "定明年先办什么", s.world.gh, s.today, s.today + timedelta(days=14))
+def plan(s: Scene) -> lifecycle.SurveyPlan:
+    return lifecycle.SurveyPlan("您需要什么", "定明年先办什么", s.world.gh, s.today, s.today + timedelta(days=14))
 
 
 @who_may(
     {
-        running.create_survey: RUNNER,
-        changes.update_survey_plan: RUNNER,
-        running.add_survey_question: RUNNER,
-        running.remove_survey_question: RUNNER,
-        changes.move_question_up: RUNNER,
+        lifecycle.create_survey: RUNNER,
+        editing.update_survey_plan: RUNNER,
+        lifecycle.add_survey_question: RUNNER,
+        lifecycle.remove_survey_question: RUNNER,
+        editing.move_question_up: RUNNER,
         sampling.announce_sampling_method: RUNNER,
         sampling.draw_survey_sample: RUNNER,
-        running.open_survey: RUNNER,
-        changes.extend_survey_deadline: RUNNER,
-        changes.correct_question_typos: RUNNER,
+        lifecycle.open_survey: RUNNER,
+        editing.extend_survey_deadline: RUNNER,
+        editing.correct_question_typos: RUNNER,
         sampling.issue_counter_code: RECORDER,
         sampling.record_visit_outcome: RECORDER,
         answers.record_survey_answer: RECORDER,  # at the counter; on the web the invitation's code is the permission
         answers.convert_comment_to_voice: RECORDER,
-        running.close_survey: RUNNER,
-        running.reopen_survey: RUNNER,
-        running.finalize_survey_closing: RUNNER,
-        running.publish_survey_results: RUNNER,
+        lifecycle.close_survey: RUNNER,
+        lifecycle.reopen_survey: RUNNER,
+        lifecycle.finalize_survey_closing: RUNNER,
+        lifecycle.publish_survey_results: RUNNER,
     }
 )
 def test_a_survey(s: Scene) -> None:
-    number = s.do(running.create_survey, plan=plan(s), by=s.secretary).thread.number
+    number = s.do(lifecycle.create_survey, plan=plan(s), by=s.secretary).thread.number
     do = partial(s.do, number=number, by=s.secretary)
-    do(changes.update_survey_plan, plan=replace(plan(s), title="您最需要什么"))
+    do(editing.update_survey_plan, plan=replace(plan(s), title="您最需要什么"))
     for label in ("还想对社区说些什么？", "哪里不方便？"):
-        running.add_survey_question(number=number, asked=Question("", "text", label), by=s.secretary)
-    do(running.add_survey_question, asked=Question("", "text", "多余的一题"))
-    do(running.remove_survey_question, question="q3")
-    do(changes.move_question_up, question="q2")
+        lifecycle.add_survey_question(number=number, asked=Question("", "text", label), by=s.secretary)
+    do(lifecycle.add_survey_question, asked=Question("", "text", "多余的一题"))
+    do(lifecycle.remove_survey_question, question="q3")
+    do(editing.move_question_up, question="q2")
     do(sampling.announce_sampling_method, seed="秋天的柿子", total=2, fixed=False)
     do(sampling.draw_survey_sample)
-    do(running.open_survey)
-    do(changes.extend_survey_deadline, closes_on=s.today + timedelta(days=20))
-    do(changes.correct_question_typos, question="q1", texts=["还想对社区说点什么？"])
+    do(lifecycle.open_survey)
+    do(editing.extend_survey_deadline, closes_on=s.today + timedelta(days=20))
+    do(editing.correct_question_typos, question="q1", texts=["还想对社区说点什么？"])
 
     invitation, code = do(sampling.issue_counter_code, place=s.world.gh, by=s.worker)
     s.do(sampling.record_visit_outcome, pk=invitation.pk, outcome="refused", by=s.worker)
@@ -70,11 +70,11 @@ def test_a_survey(s: Scene) -> None:
     carry_on(place=s.world.gh, by=s.worker)
     SurveyWords.objects.update(voice="")
     carry_on(place=s.world.yx, allowed="voice.record and voice.record elsewhere", by=s.clerk)
-    do(running.close_survey)
-    do(running.reopen_survey)
-    running.close_survey(number=number, by=s.secretary, now=s.now)
-    do(running.finalize_survey_closing)
-    do(running.publish_survey_results)
+    do(lifecycle.close_survey)
+    do(lifecycle.reopen_survey)
+    lifecycle.close_survey(number=number, by=s.secretary, now=s.now)
+    do(lifecycle.finalize_survey_closing)
+    do(lifecycle.publish_survey_results)
 
 
 @who_may(
@@ -88,7 +88,7 @@ def test_whole_populations(s: Scene) -> None:
     do = partial(s.do, by=s.secretary)
     do(
         sampling.invite_all_households,
-        number=running.create_survey(plan=plan(s), by=s.secretary, now=s.now).thread.number,
+        number=lifecycle.create_survey(plan=plan(s), by=s.secretary, now=s.now).thread.number,
     )
     do(population.set_population_figures, within=s.world.gh.path, rows="GH 户 300", starts_on=s.today, source="普查")
     for _new_then_known in range(2):

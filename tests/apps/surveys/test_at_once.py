@@ -13,7 +13,7 @@ from django.db import OperationalError, connection, connections
 from django.test import Client
 from django.test.utils import CaptureQueriesContext
 
-from mulin.apps.surveys.actions import answers, running
+from mulin.apps.surveys.actions import answers, lifecycle
 from mulin.apps.surveys.actions.answers import FilledForm
 from mulin.apps.surveys.models import SurveyAnswer
 from mulin.apps.surveys.queries import surveys as asking
@@ -79,8 +79,8 @@ def at_once(many: int) -> None:
     kept = [json.loads(values)["q1"][0] for values in SurveyAnswer.objects.values_list("values", flat=True)]
     assert Counter(kept) == Counter(choice for _code, _age, choice in work)
 
-    running.close_survey(number=number, by=world.clerk, now=later(days=3))
-    done = running.publish_survey_results(number=number, by=world.clerk, now=later(days=4))
+    lifecycle.close_survey(number=number, by=world.clerk, now=later(days=3))
+    done = lifecycle.publish_survey_results(number=number, by=world.clerk, now=later(days=4))
     first = done.published_results["questions"][0]
     assert sum(row["count"] for row in first["rows"]) == many
     other = surveys.few(world.street, world.clerk)

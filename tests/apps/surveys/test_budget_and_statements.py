@@ -7,17 +7,17 @@ from dataclasses import replace
 import pytest
 from django.test import Client
 
-from mulin.apps.surveys.actions import answers, population, running
+from mulin.apps.surveys.actions import answers, lifecycle, population
 from mulin.apps.surveys.answer_form import AnswerForm
 from mulin.apps.surveys.forms import QuestionForm
 from mulin.apps.surveys.models import Survey
 from mulin.apps.surveys.queries import export
 from mulin.apps.surveys.queries.surveys import list_survey_questions
-from mulin.apps.surveys.rules import results, spending
+from mulin.apps.surveys.rules import budget_results, results
 from mulin.apps.surveys.rules.questions import Question
-from mulin.core import priorities
 from mulin.core.gate import ANONYMOUS
 from mulin.core.people.models import Household
+from mulin.core.publications import priorities
 from mulin.core.refusals import Refusal
 from tests.apps.surveys.surveys import LONG, asked_of, codes, homes, prepared
 from tests.browsers import signed_in
@@ -42,8 +42,8 @@ def give(survey: Survey, code: str, *, typed: bool, **sent: object) -> None:
 
 
 def publish(survey: Survey, world: World) -> Survey:
-    running.close_survey(number=survey.thread.number, by=world.clerk, now=later(days=3))
-    return running.publish_survey_results(number=survey.thread.number, by=world.clerk, now=later(days=3))
+    lifecycle.close_survey(number=survey.thread.number, by=world.clerk, now=later(days=3))
+    return lifecycle.publish_survey_results(number=survey.thread.number, by=world.clerk, now=later(days=3))
 
 
 def test_a_budget_is_typed_in_square_metres() -> None:
@@ -67,7 +67,7 @@ def test_statements_lose_the_numbers_they_were_pasted_with() -> None:
 
 def test_a_budget_needs_its_voters_first(world: World) -> None:
     with pytest.raises(Refusal, match="请先抽样"):
-        running.open_survey(number=prepared(world.street, world.clerk, LONG).thread.number, by=world.clerk, now=NOON)
+        lifecycle.open_survey(number=prepared(world.street, world.clerk, LONG).thread.number, by=world.clerk, now=NOON)
 
 
 def test_from_phone_and_paper_to_the_published_result(world: World) -> None:
@@ -111,7 +111,7 @@ def test_the_announced_rule_decides_and_weights_do_not(rule: str, chosen: tuple[
         results.CountedAnswer("", "", "", {"q1": [3]}, weight=9)
     ] * 12
     assert (
-        spending.parse_budget_outcome(
+        budget_results.parse_budget_outcome(
             asked, results.tabulate_question(asked, given, {}, weighted=True)["budget"]
         ).chosen
         == chosen
@@ -122,7 +122,9 @@ def test_the_announced_rule_decides_and_weights_do_not(rule: str, chosen: tuple[
 def test_a_loser_under_equal_shares_reads_that_the_rest_would_cover_it() -> None:
     asked = replace(BUDGET, options=tuple("甲乙丙丁"), costs=(150, 200, 100, 150), money=400, rule="shares")
     given = [results.CountedAnswer("", "", "", {"q1": row}) for row in [[1, 2]] * 18 + [[3, 4]] * 12]
-    outcome = spending.parse_budget_outcome(asked, results.tabulate_question(asked, given, {}, weighted=True)["budget"])
+    outcome = budget_results.parse_budget_outcome(
+        asked, results.tabulate_question(asked, given, {}, weighted=True)["budget"]
+    )
     assert [
         row.name for row in priorities.build_budget_result("", asked.options, outcome).rows if "还够办" in row.why
     ] == ["丁"]
@@ -147,7 +149,7 @@ def test_at_a_talk_on_paper(world: World) -> None:
     )
     survey = prepared(world.gh, world.clerk, [AGREE])
     number = survey.thread.number
-    survey = running.open_survey(number=number, by=world.clerk, now=NOON)
+    survey = lifecycle.open_survey(number=number, by=world.clerk, now=NOON)
     office = signed_in("office-1", "office", world.street)
     sheets = office.post(f"/desk/survey/{number}/forms/", {"what": "counter", "place": "BG/GH/", "copies": "十二"})
     assert text_of(sheets.content).count("停车该收费") == 12
@@ -166,5 +168,5 @@ def test_a_whole_community_is_asked_without_waiting_for_the_night(world: World) 
     homes(4)
     survey = prepared(world.gh, world.clerk, LONG)
     signed_in("office-1", "office", world.street).post(f"/desk/survey/{survey.thread.number}/sample/", {"what": "all"})
-    running.open_survey(number=survey.thread.number, by=world.clerk, now=NOON)
+    lifecycle.open_survey(number=survey.thread.number, by=world.clerk, now=NOON)
     assert survey.invitations.count() == Household.objects.filter(door__path__startswith=world.gh.path).count() >= 4

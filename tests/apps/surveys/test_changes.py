@@ -9,10 +9,10 @@ import pytest
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.surveys.actions import answers, running, sampling
+from mulin.apps.surveys.actions import answers, lifecycle, sampling
 from mulin.apps.surveys.actions.answers import FilledForm
 from mulin.apps.surveys.models import Survey
-from mulin.apps.surveys.queries import frame as frames
+from mulin.apps.surveys.queries import sampling_frame as frames
 from mulin.apps.surveys.queries import surveys as asking
 from mulin.core.gate import ANONYMOUS
 from mulin.core.records.days import to_local_date
@@ -89,7 +89,7 @@ def test_doors_still_to_be_knocked_at_stand_first(world: World) -> None:
         "refused",
         "answered",
     ]
-    running.close_survey(number=number, by=world.clerk, now=later(days=3))
+    lifecycle.close_survey(number=number, by=world.clerk, now=later(days=3))
 
 
 def test_who_draws_on_the_day_of_the_announcement_is_told_to_come_back(world: World, office: Client) -> None:

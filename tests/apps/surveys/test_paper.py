@@ -12,8 +12,8 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from PIL import Image
 
 from mulin.apps.surveys.models import Invitation
-from mulin.apps.surveys.queries import frame as frames
 from mulin.apps.surveys.queries import results
+from mulin.apps.surveys.queries import sampling_frame as frames
 from mulin.apps.surveys.queries.surveys import get_invitation_code
 from mulin.core.records import qr_reading
 from mulin.engines import typeset

@@ -1,7 +1,7 @@
 """Who sees surveys, their answers and the doors that were drawn."""
 
 from mulin.apps.surveys.models import Invitation, Survey, SurveyAnswer, SurveyWords
-from mulin.apps.surveys.queries import frame, surveys
+from mulin.apps.surveys.queries import sampling_frame, surveys
 from mulin.core.records.models import Thread
 from tests.access.tables import access_table
 
@@ -95,7 +95,7 @@ def test_free_text(town):
     check: doors
         any     STAFF
     """,
-    doors=lambda viewer, row: row in frame.list_sample_invitations(viewer, row.survey),
+    doors=lambda viewer, row: row in sampling_frame.list_sample_invitations(viewer, row.survey),
 )
 def test_drawn_door(town):
     survey = town.make(Survey, place=town.street)

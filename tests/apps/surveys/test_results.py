@@ -8,8 +8,8 @@ from collections import Counter
 import pytest
 from django.test import Client
 
-from mulin.apps.surveys.actions import running
-from mulin.apps.surveys.actions.running import compute_text_sha256
+from mulin.apps.surveys.actions import lifecycle
+from mulin.apps.surveys.actions.lifecycle import compute_text_sha256
 from mulin.apps.surveys.models import Survey, SurveyAnswer
 from mulin.apps.surveys.queries import results as survey_shown
 from mulin.apps.surveys.queries.surveys import list_population_figures, weight_sample_answers
@@ -51,9 +51,9 @@ def test_everybody_reads_the_results_and_nobody_the_words(done: Survey) -> None:
 def test_too_few_answers_are_not_worked_out(world: World) -> None:
     surveys.homes(10)
     survey = surveys.drawn(world, 8)
-    running.close_survey(number=survey.thread.number, by=world.clerk, now=later(days=3))
+    lifecycle.close_survey(number=survey.thread.number, by=world.clerk, now=later(days=3))
     with pytest.raises(Refusal, match="不到 10 份"):
-        running.publish_survey_results(number=survey.thread.number, by=world.clerk, now=later(days=3))
+        lifecycle.publish_survey_results(number=survey.thread.number, by=world.clerk, now=later(days=3))
 
 
 @pytest.mark.parametrize(

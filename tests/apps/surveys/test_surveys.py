@@ -12,7 +12,7 @@ from django.http import Http404
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.surveys.actions import answers, changes, running, sampling
+from mulin.apps.surveys.actions import answers, editing, lifecycle, sampling
 from mulin.apps.surveys.actions.answers import FilledForm
 from mulin.apps.surveys.models import Invitation, Survey, SurveyAnswer, SurveyWords
 from mulin.apps.surveys.queries import surveys as asking
@@ -91,7 +91,7 @@ def test_what_was_not_asked_is_not_kept(survey: Survey) -> None:
 def test_codes_and_ties_are_destroyed_ten_minutes_after_the_close(world: World, survey: Survey) -> None:
     code = surveys.codes(survey)[0]
     say(survey, code)
-    running.close_survey(number=survey.thread.number, by=world.clerk, now=later(days=3))
+    lifecycle.close_survey(number=survey.thread.number, by=world.clerk, now=later(days=3))
     run_minute_tick(later(days=3, minutes=10))
     assert set(surveys.codes(survey)) == {""}
     assert not Invitation.objects.exclude(code_mac=None).exists()
@@ -103,7 +103,7 @@ def test_codes_and_ties_are_destroyed_ten_minutes_after_the_close(world: World, 
 
 def test_entries_hold_counts_and_no_words(world: World, survey: Survey) -> None:
     say(survey, surveys.codes(survey)[0])
-    running.close_survey(number=survey.thread.number, by=world.clerk, now=later(days=3))
+    lifecycle.close_survey(number=survey.thread.number, by=world.clerk, now=later(days=3))
     lines = Entry.objects.filter(thread=survey.thread).order_by("seq")
     assert [line.verb for line in lines] == [
         "survey_made",
@@ -117,13 +117,13 @@ def test_entries_hold_counts_and_no_words(world: World, survey: Survey) -> None:
 
 
 def worded(number: str, *texts: str, by: Viewer) -> None:
-    changes.correct_question_typos(number=number, question="q1", texts=texts, by=by, now=later(days=2))
+    editing.correct_question_typos(number=number, question="q1", texts=texts, by=by, now=later(days=2))
 
 
 def test_questions_stand_once_open_but_a_slip_of_the_pen_is_put_right(world: World, survey: Survey) -> None:
     number = survey.thread.number
     with pytest.raises(Refusal):
-        running.add_survey_question(number=number, asked=surveys.QUESTIONS[0], by=world.clerk)
+        lifecycle.add_survey_question(number=number, asked=surveys.QUESTIONS[0], by=world.clerk)
     with pytest.raises(Refusal, match="错别字"):
         worded(number, "谁来办？", "吃饭", "看病", "有人说话", by=world.clerk)
     with pytest.raises(Refusal, match="没有改"):
@@ -159,7 +159,7 @@ def test_the_words_the_sample_is_drawn_with_are_read_by_everybody_before(world: 
 
 def test_those_who_may_not_are_told_nothing(world: World, survey: Survey) -> None:
     with pytest.raises(Http404):
-        running.close_survey(number=survey.thread.number, by=world.worker, now=later(days=3))
+        lifecycle.close_survey(number=survey.thread.number, by=world.worker, now=later(days=3))
     elsewhere = next(
         code
         for code, row in zip(surveys.codes(survey), survey.invitations.order_by("pk"), strict=True)
@@ -235,7 +235,7 @@ def test_a_survey_that_was_never_published_expires_too(
 ) -> None:
     for code in surveys.codes(survey)[:answered]:
         say(survey, code)
-    running.close_survey(number=survey.thread.number, by=world.clerk, now=later(days=3))
+    lifecycle.close_survey(number=survey.thread.number, by=world.clerk, now=later(days=3))
     classes = {one.name: one for one in retention.list_data_categories()}
     office = signed_in("office-1", "office", world.street)
 

@@ -6,9 +6,9 @@ import pytest
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.surveys.actions import running
+from mulin.apps.surveys.actions import lifecycle
 from mulin.apps.surveys.models import Survey
-from mulin.core.records import owed
+from mulin.core.records import tasks
 from mulin.core.refusals import Refusal
 from tests.apps.surveys import surveys
 from tests.apps.surveys.test_surveys import say
@@ -17,7 +17,7 @@ from tests.world import World, later
 
 
 def to_publish(world: World) -> bool:
-    return any(task.kind.name == "voice.survey" for task in owed.list_open_tasks(world.clerk, now=later(days=6)))
+    return any(task.kind.name == "voice.survey" for task in tasks.list_open_tasks(world.clerk, now=later(days=6)))
 
 
 def test_reopened_the_codes_work_and_nobody_answers_twice(world: World) -> None:
@@ -28,16 +28,16 @@ def test_reopened_the_codes_work_and_nobody_answers_twice(world: World) -> None:
     page = signed_in("office-1", "office", world.street).get(f"/desk/survey/{survey.thread.number}/?do=close").text
     assert "份数太少" in page
     assert "确认结束回收" not in page
-    running.close_survey(**how, now=later(days=3))
-    running.finalize_closed_surveys(now=later(days=3, minutes=9))
-    running.reopen_survey(**how, now=later(days=3, minutes=9))
-    running.finalize_closed_surveys(now=later(days=4))
+    lifecycle.close_survey(**how, now=later(days=3))
+    lifecycle.finalize_closed_surveys(now=later(days=3, minutes=9))
+    lifecycle.reopen_survey(**how, now=later(days=3, minutes=9))
+    lifecycle.finalize_closed_surveys(now=later(days=4))
     say(survey, second, now=later(days=4))
     with pytest.raises(Refusal, match="已经答过"):
         say(survey, first, now=later(days=4))
-    running.close_survey(**how, now=later(days=5))
+    lifecycle.close_survey(**how, now=later(days=5))
     with pytest.raises(Refusal, match="十分钟"):
-        running.reopen_survey(**how, now=later(days=5, minutes=10))
+        lifecycle.reopen_survey(**how, now=later(days=5, minutes=10))
     assert not to_publish(world)
 
 

@@ -6,21 +6,21 @@ from datetime import timedelta
 from functools import partial
 
 from mulin.apps.timebank.actions import (
+    account_closure,
     accounts,
-    applying,
+    applications,
+    certificates,
     claims,
-    clearing,
-    closing,
-    correcting,
+    corrections,
     helping,
-    moving,
     notices,
-    objecting,
-    offering,
-    proving,
-    redeeming,
-    reporting,
-    ruling,
+    objections,
+    redemptions,
+    rule_sets,
+    settlements,
+    skills,
+    transfers,
+    volunteer_system,
 )
 from mulin.apps.timebank.desk import accounts as desk
 from mulin.apps.timebank.models import Help, Holder, Posting, Skill
@@ -35,14 +35,14 @@ KEEPER_OR_SERVED = "hours.keep or served"
 NEITHER_SIDE = "hours.keep but not helper or served"
 NO_PART = "hours.keep but not helper or served or arranger"
 UNCHECKED = {
-    accounts.get_or_open_account: Step(closing.close_card),
+    accounts.get_or_open_account: Step(account_closure.close_card),
     accounts.get_or_open_accounts: Step(claims.approve_help),
     accounts.get_or_open_account_atomically: Step(desk.show_card_account),
     helping.call_off_help: Step(helping.cancel_help),
     notices.notify_help_planned: Step(helping.plan_help),
     notices.notify_help_called_off: Step(helping.cancel_help),
     notices.notify_help_parties: Step(helping.plan_help),
-    correcting.reverse_help_credit: Step(correcting.correct_help_times),
+    corrections.reverse_help_credit: Step(corrections.correct_help_times),
 }
 
 
@@ -76,13 +76,13 @@ def earn(s: Scene, **people: Person) -> Help:
         helping.plan_help: KEEPER,
         helping.record_help_given: KEEPER_OR_HELPER,
         helping.confirm_help: "hours.keep or served but not helper or arranger",
-        objecting.object_to_help: KEEPER_OR_SERVED,
-        objecting.answer_help_objection: NO_PART,
-        offering.publish_skill: KEEPER_OR_HELPER,
-        offering.request_skill: KEEPER_OR_SERVED,
-        offering.withdraw_skill: KEEPER_OR_HELPER,
-        offering.volunteer_for_service: KEEPER_OR_HELPER,
-        ruling.adopt_rule_pack: "rules.set anywhere",
+        objections.object_to_help: KEEPER_OR_SERVED,
+        objections.answer_help_objection: NO_PART,
+        skills.publish_skill: KEEPER_OR_HELPER,
+        skills.request_skill: KEEPER_OR_SERVED,
+        skills.withdraw_skill: KEEPER_OR_HELPER,
+        skills.volunteer_for_service: KEEPER_OR_HELPER,
+        rule_sets.adopt_rule_pack: "rules.set anywhere",
     }
 )
 def test_asking_and_helping(s: Scene) -> None:
@@ -97,15 +97,15 @@ def test_asking_and_helping(s: Scene) -> None:
     s.now = said.ends
     do(helping.record_help_given, row=row, began=said.starts, ended=said.ends)  # so the arranger is its recorder too
     do(helping.confirm_help, row=row, by=s.colleague)
-    do(objecting.object_to_help, row=row, objection="no")
-    do(objecting.answer_help_objection, row=row, counts=True, why="问过邻居", by=s.secretary)
+    do(objections.object_to_help, row=row, objection="no")
+    do(objections.answer_help_objection, row=row, counts=True, why="问过邻居", by=s.secretary)
 
-    do(offering.publish_skill, person=li, called="李师傅", service="visit", words="修家电", agreed=True)
+    do(skills.publish_skill, person=li, called="李师傅", service="visit", words="修家电", agreed=True)
     for _new_then_known in range(2):
-        do(offering.request_skill, skill=Skill.objects.get(), person=wang, words="电扇坏了")
-        do(offering.volunteer_for_service, person=li, service="errands", path=path)
-    do(offering.withdraw_skill, skill=Skill.objects.get())
-    do(ruling.adopt_rule_pack, pack="nanjing", starts_on=s.today + timedelta(days=9), by=s.clerk)
+        do(skills.request_skill, skill=Skill.objects.get(), person=wang, words="电扇坏了")
+        do(skills.volunteer_for_service, person=li, service="errands", path=path)
+    do(skills.withdraw_skill, skill=Skill.objects.get())
+    do(rule_sets.adopt_rule_pack, pack="nanjing", starts_on=s.today + timedelta(days=9), by=s.clerk)
 
 
 @who_may(
@@ -114,10 +114,10 @@ def test_asking_and_helping(s: Scene) -> None:
         claims.approve_help_batch: NO_PART,
         claims.review_held_help: f"{NO_PART} or approver",
         claims.reject_help: NEITHER_SIDE,
-        correcting.correct_help_times: f"{NEITHER_SIDE} or approver",
-        correcting.correct_help_people: f"{NEITHER_SIDE} or right helper",
-        reporting.mark_hours_reported: KEEPER,
-        proving.issue_hours_certificate: KEEPER_OR_HELPER,
+        corrections.correct_help_times: f"{NEITHER_SIDE} or approver",
+        corrections.correct_help_people: f"{NEITHER_SIDE} or right helper",
+        volunteer_system.mark_hours_reported: KEEPER,
+        certificates.issue_hours_certificate: KEEPER_OR_HELPER,
     }
 )
 def test_deciding_on_claims(s: Scene) -> None:
@@ -128,22 +128,22 @@ def test_deciding_on_claims(s: Scene) -> None:
     second = confirmed_help(s)
     do(claims.approve_help_batch, uuids=[second.uuid], succeeded=lambda refused: not refused)
     s.wait(days=1)
-    do(proving.issue_hours_certificate, person=s.world.li, year=first.ended.year)
-    do(reporting.mark_hours_reported, before=s.today, succeeded=bool)
+    do(certificates.issue_hours_certificate, person=s.world.li, year=first.ended.year)
+    do(volunteer_system.mark_hours_reported, before=s.today, succeeded=bool)
     do(
-        correcting.correct_help_times,
+        corrections.correct_help_times,
         row=first,
         began=first.began,
         ended=first.ended - timedelta(minutes=30),
         by=s.secretary,
     )
     s.party("right helper", right := s.person("赵义工"))
-    do(correcting.correct_help_people, row=first, helper=right, served=s.world.wang)
-    objected = objecting.object_to_help(row=confirmed_help(s), objection="no", by=s.worker, now=s.now)
+    do(corrections.correct_help_people, row=first, helper=right, served=s.world.wang)
+    objected = objections.object_to_help(row=confirmed_help(s), objection="no", by=s.worker, now=s.now)
     objected.recorder = s.party("recorder", s.clerk).ref.removeprefix("login:")
     objected.save()
     shorter = {"began": objected.began, "ended": objected.ended - timedelta(minutes=30)}
-    do(correcting.correct_help_times, row=objected, **shorter, allowed=f"{NEITHER_SIDE} or recorder")
+    do(corrections.correct_help_times, row=objected, **shorter, allowed=f"{NEITHER_SIDE} or recorder")
     do(claims.reject_help, row=confirmed_help(s), why="没有去")
 
     row = earn(s, helper=s.world.wang, served=s.world.li)  # held, because they serve each other
@@ -155,14 +155,14 @@ def test_deciding_on_claims(s: Scene) -> None:
     {
         accounts.freeze_or_thaw_account: KEEPER,
         accounts.replace_lost_card: KEEPER,
-        moving.donate_to_pool: KEEPER_OR_HELPER,
-        moving.reverse_posting: "hours.keep but not helper or arranger",
-        moving.repay_debt: KEEPER_OR_HELPER,
-        applying.create_card_application: KEEPER_OR_HELPER,
-        applying.approve_card_application: "hours.keep but not helper or arranger",
-        applying.decline_card_application: "hours.keep but not helper or arranger",
-        redeeming.redeem_hours: KEEPER,
-        closing.close_card: KEEPER,
+        transfers.donate_to_pool: KEEPER_OR_HELPER,
+        transfers.reverse_posting: "hours.keep but not helper or arranger",
+        transfers.repay_debt: KEEPER_OR_HELPER,
+        applications.create_card_application: KEEPER_OR_HELPER,
+        applications.approve_card_application: "hours.keep but not helper or arranger",
+        applications.decline_card_application: "hours.keep but not helper or arranger",
+        redemptions.redeem_hours: KEEPER,
+        account_closure.close_card: KEEPER,
     }
 )
 def test_a_card(s: Scene) -> None:
@@ -172,38 +172,38 @@ def test_a_card(s: Scene) -> None:
     do(accounts.freeze_or_thaw_account, row=card, kind="freeze")
     do(accounts.freeze_or_thaw_account, row=card, kind="thaw", allowed="hours.keep but not helper")
     do(accounts.replace_lost_card, row=card, lost=card.number)
-    do(moving.donate_to_pool, holder=card, minutes=10)
-    do(moving.reverse_posting, holder=card, number=Posting.objects.get(kind="donate").pk, by=s.colleague)
+    do(transfers.donate_to_pool, holder=card, minutes=10)
+    do(transfers.reverse_posting, holder=card, number=Posting.objects.get(kind="donate").pk, by=s.colleague)
     gift = {"person": li, "kind": "gift", "minutes": 10, "to": s.person("李小强"), "relation": "child"}
-    do(applying.approve_card_application, row=do(applying.create_card_application, **gift), by=s.colleague)
-    asked = do(applying.create_card_application, person=li, kind="close", minutes=0, allowed=KEEPER)
-    do(applying.decline_card_application, row=asked, why="还在用", by=s.colleague)
+    do(applications.approve_card_application, row=do(applications.create_card_application, **gift), by=s.colleague)
+    asked = do(applications.create_card_application, person=li, kind="close", minutes=0, allowed=KEEPER)
+    do(applications.decline_card_application, row=asked, why="还在用", by=s.colleague)
 
     # Hours that were given away and then taken back leave a debt.
-    correcting.correct_help_times(
+    corrections.correct_help_times(
         row=first, began=first.began, ended=first.ended - timedelta(hours=1), by=s.secretary, now=s.now
     )
     claims.reject_help(row=first, why="没有去", by=s.colleague, now=s.now)
     earn(s)
-    do(moving.repay_debt, holder=card)
-    helping.cancel_help(row=do(redeeming.redeem_hours, holder=card, minutes=30), by=s.worker, now=s.now)
-    do(closing.close_card, row=card)
+    do(transfers.repay_debt, holder=card)
+    helping.cancel_help(row=do(redemptions.redeem_hours, holder=card, minutes=30), by=s.worker, now=s.now)
+    do(account_closure.close_card, row=card)
 
 
 @who_may(
     {
-        clearing.create_settlement: "hours.keep at street",
-        clearing.discard_settlement: "hours.keep at street",
-        clearing.sign_settlement: "hours.keep but not drawer or other keeper",
-        clearing.post_settlement: "hours.keep at street but not drawer or keeper or other keeper",
+        settlements.create_settlement: "hours.keep at street",
+        settlements.discard_settlement: "hours.keep at street",
+        settlements.sign_settlement: "hours.keep but not drawer or other keeper",
+        settlements.post_settlement: "hours.keep at street but not drawer or keeper or other keeper",
     }
 )
 def test_clearing_between_communities(s: Scene) -> None:
     earn(s, helper=s.person("外村的义工", s.world.yx))
     s.party("keeper", s.worker)
-    s.do(clearing.discard_settlement, row=s.do(clearing.create_settlement, by=s.clerk), by=s.clerk)
-    row = clearing.create_settlement(by=s.party("drawer", s.clerk), now=s.now)
+    s.do(settlements.discard_settlement, row=s.do(settlements.create_settlement, by=s.clerk), by=s.clerk)
+    row = settlements.create_settlement(by=s.party("drawer", s.clerk), now=s.now)
     other = s.party("other keeper", _viewer("yx-keeper", "worker", s.world.yx, None))
-    clearing.sign_settlement(row=row, path=s.world.yx.path, by=other, now=s.now)
-    s.do(clearing.sign_settlement, row=row, path=s.world.gh.path, by=s.worker)
-    s.do(clearing.post_settlement, row=row, by=_viewer("office-2", "office", s.world.street, None))
+    settlements.sign_settlement(row=row, path=s.world.yx.path, by=other, now=s.now)
+    s.do(settlements.sign_settlement, row=row, path=s.world.gh.path, by=s.worker)
+    s.do(settlements.post_settlement, row=row, by=_viewer("office-2", "office", s.world.street, None))

@@ -11,12 +11,21 @@ from django.http import Http404
 from django.test import Client
 
 from mulin import canon
-from mulin.apps.timebank import book
-from mulin.apps.timebank.actions import accounts, applying, claims, clearing, closing, helping, moving, ruling
+from mulin.apps.timebank import ledger_store
+from mulin.apps.timebank.actions import (
+    account_closure,
+    accounts,
+    applications,
+    claims,
+    helping,
+    rule_sets,
+    settlements,
+    transfers,
+)
 from mulin.apps.timebank.actions.helping import HelpPlan
 from mulin.apps.timebank.models import Account, Application, Clearing, Help, Holder, Posting, RuleSet
-from mulin.apps.timebank.queries import between, served
-from mulin.apps.timebank.queries.people import resolve_card_holder, resolve_person_or_card
+from mulin.apps.timebank.queries import community_balances, totals
+from mulin.apps.timebank.queries.person_lookup import resolve_card_holder, resolve_person_or_card
 from mulin.apps.timebank.queries.rules import find_rules_end_date
 from mulin.apps.timebank.queries.statement import build_card_statement, compute_expired_minutes
 from mulin.core.people import actions as people
@@ -30,22 +39,22 @@ NOW = later(days=3)
 
 
 def test_hours_from_the_public_pool_are_asked_for_and_given_by_somebody_else(world: World, card: Holder) -> None:  # noqa: F811
-    moving.donate_to_pool(holder=card, minutes=90, by=as_resident(world.li), now=NOW, key="gave")
+    transfers.donate_to_pool(holder=card, minutes=90, by=as_resident(world.li), now=NOW, key="gave")
     ask = {"person": world.wang, "kind": "grant", "words": "腿摔了", "now": NOW}
-    row = applying.create_card_application(**ask, minutes=60, by=world.worker, key="once")
-    assert applying.create_card_application(**ask, minutes=60, by=world.worker, key="once") == row
+    row = applications.create_card_application(**ask, minutes=60, by=world.worker, key="once")
+    assert applications.create_card_application(**ask, minutes=60, by=world.worker, key="once") == row
     for helper in (world.worker, as_resident(world.wang)):
         with pytest.raises((Refusal, Http404)):
-            applying.approve_card_application(row=row, by=helper, now=NOW)
+            applications.approve_card_application(row=row, by=helper, now=NOW)
     for _ in range(2):
-        row = applying.approve_card_application(row=row, by=world.colleague, now=NOW)
+        row = applications.approve_card_application(row=row, by=world.colleague, now=NOW)
     hers = Holder.objects.get(person=world.wang).account
-    assert [balance(hers), balance(book.POOL)] == [60, 30]
-    more = applying.create_card_application(**ask, minutes=31, by=as_resident(world.wang))
+    assert [balance(hers), balance(ledger_store.POOL)] == [60, 30]
+    more = applications.create_card_application(**ask, minutes=31, by=as_resident(world.wang))
     with pytest.raises(Refusal, match="只有 30 分钟"):
-        applying.approve_card_application(row=more, by=world.worker, now=NOW)
-    applying.decline_card_application(row=more, why="先用完上次的", by=world.worker, now=NOW)
-    assert served.compute_pool_year(2026) == served.PoolYear(90, 0, 60, None)
+        applications.approve_card_application(row=more, by=world.worker, now=NOW)
+    applications.decline_card_application(row=more, why="先用完上次的", by=world.worker, now=NOW)
+    assert totals.compute_pool_year(2026) == totals.PoolYear(90, 0, 60, None)
     shown = Client().get("/hours/?year=2026").content.decode()
     assert "1\u00a0小时 30\u00a0分钟" in shown
     assert "王桂芳" not in shown
@@ -55,16 +64,16 @@ def test_hours_from_the_public_pool_are_asked_for_and_given_by_somebody_else(wor
 def test_hours_go_to_a_relative_the_rules_name_when_a_second_person_agrees(world: World, card: Holder) -> None:  # noqa: F811
     ask = {"person": world.li, "kind": "gift", "minutes": 40, "by": as_resident(world.li), "now": NOW}
     with pytest.raises(Refusal, match="转给谁"):
-        applying.create_card_application(**ask, to=world.wang, relation="friend")
+        applications.create_card_application(**ask, to=world.wang, relation="friend")
     with pytest.raises(Refusal, match="不能转给自己"):
-        applying.create_card_application(**ask, to=world.li, relation="child")
-    row = applying.create_card_application(**ask, to=world.wang, relation="parent")
-    applying.approve_card_application(row=row, by=world.worker, now=NOW)
+        applications.create_card_application(**ask, to=world.li, relation="child")
+    row = applications.create_card_application(**ask, to=world.wang, relation="parent")
+    applications.approve_card_application(row=row, by=world.worker, now=NOW)
     assert [balance(card.account), balance(Holder.objects.get(person=world.wang).account)] == [80, 40]
-    for _ in range(applying.MOST_OPEN):
-        applying.create_card_application(**ask, to=world.wang, relation="parent")
+    for _ in range(applications.MOST_OPEN):
+        applications.create_card_application(**ask, to=world.wang, relation="parent")
     with pytest.raises(Refusal, match="好几件在等"):
-        applying.create_card_application(**ask, to=world.wang, relation="parent")
+        applications.create_card_application(**ask, to=world.wang, relation="parent")
 
 
 def test_whoever_was_helped_may_pay_with_hours_of_her_own(world: World, card: Holder) -> None:  # noqa: F811
@@ -74,7 +83,9 @@ def test_whoever_was_helped_may_pay_with_hours_of_her_own(world: World, card: Ho
     helping.record_help_given(row=row, began=row.planned_from, ended=over, by=world.worker, now=over, signed=True)
     row = claims.approve_help(row=row, by=world.colleague, now=over)
     hers = Holder.objects.get(person=world.wang).account
-    assert [balance(card.account), balance(hers), balance(book.ISSUE)] == [60, 60, -120], "nothing new came into being"
+    assert [balance(card.account), balance(hers), balance(ledger_store.ISSUE)] == [60, 60, -120], (
+        "nothing new came into being"
+    )
     assert "请邻居帮忙" in build_card_statement(card.account).lines[0].what
     claims.correct_help_times(row=row, began=row.began, ended=over - timedelta(minutes=30), by=world.worker, now=over)
     assert [balance(card.account), balance(hers)] == [120, 0]
@@ -101,71 +112,74 @@ def test_the_card_of_somebody_who_died_goes_to_an_heir_the_rest_to_the_pool(worl
     )
     accounts.freeze_or_thaw_account(row=card, kind="freeze", by=world.worker, now=NOW)
     ask = {"person": world.li, "kind": "close", "minutes": 0, "by": world.worker, "now": NOW}
-    row = applying.create_card_application(**ask, to=world.wang, relation="parent")
+    row = applications.create_card_application(**ask, to=world.wang, relation="parent")
     with pytest.raises(Refusal, match="另一位同事"):
-        applying.approve_card_application(row=row, by=world.worker, now=NOW)
-    applying.approve_card_application(row=row, by=world.colleague, now=NOW)
+        applications.approve_card_application(row=row, by=world.worker, now=NOW)
+    applications.approve_card_application(row=row, by=world.colleague, now=NOW)
     assert [balance(card.account), balance(Holder.objects.get(person=world.wang).account)] == [0, 120]
     assert Account.objects.get(pk=card.account).status == "closed"
     with pytest.raises(Refusal, match="已经注销"):
-        closing.close_card(row=card, by=world.colleague, now=NOW)
+        account_closure.close_card(row=card, by=world.colleague, now=NOW)
     with pytest.raises(Http404):
-        applying.create_card_application(**{**ask, "by": as_resident(world.li)})
+        applications.create_card_application(**{**ask, "by": as_resident(world.li)})
     assert not findings()
 
 
 def test_an_heir_stores_no_more_than_allowed(world: World, card: Holder, monkeypatch: pytest.MonkeyPatch) -> None:  # noqa: F811
-    monkeypatch.setattr(closing, "_compute_storage_room", lambda heir, now: 50)
-    assert closing.close_card(row=card, by=world.worker, now=NOW, heir=world.wang, relation="parent") == (50, 70)
-    assert balance(book.POOL) == 70
+    monkeypatch.setattr(account_closure, "_compute_storage_room", lambda heir, now: 50)
+    assert account_closure.close_card(row=card, by=world.worker, now=NOW, heir=world.wang, relation="parent") == (
+        50,
+        70,
+    )
+    assert balance(ledger_store.POOL) == 70
     assert not findings()
 
 
 def test_a_wrong_entry_is_taken_back_by_a_colleague_and_a_debt_is_paid_or_let_off(world: World, card: Holder) -> None:  # noqa: F811
-    row = applying.create_card_application(
+    row = applications.create_card_application(
         person=world.li, kind="gift", minutes=100, to=world.wang, relation="parent", by=world.worker, now=NOW
     )
-    applying.approve_card_application(row=row, by=world.colleague, now=NOW)
+    applications.approve_card_application(row=row, by=world.colleague, now=NOW)
     hers = Holder.objects.get(person=world.wang)
-    moving.donate_to_pool(holder=hers, minutes=90, by=world.worker, now=NOW, key="used")
+    transfers.donate_to_pool(holder=hers, minutes=90, by=world.worker, now=NOW, key="used")
     line = next(line for line in build_card_statement(card.account).lines if line.undo)
     with pytest.raises(Refusal, match="另一位同事"):
-        moving.reverse_posting(holder=card, number=line.undo, by=world.colleague, now=NOW)
-    moving.reverse_posting(holder=card, number=line.undo, by=world.worker, now=NOW)
+        transfers.reverse_posting(holder=card, number=line.undo, by=world.colleague, now=NOW)
+    transfers.reverse_posting(holder=card, number=line.undo, by=world.worker, now=NOW)
     assert not any(line.undo for line in build_card_statement(card.account).lines)
     assert [balance(card.account), build_card_statement(hers.account).owed] == [120, 90]
     with pytest.raises(Refusal, match="还欠着 1 小时 30 分钟"):
-        closing.close_card(row=hers, by=world.worker, now=NOW)
+        account_closure.close_card(row=hers, by=world.worker, now=NOW)
     with pytest.raises(Refusal, match="没有可以还的"):
-        moving.repay_debt(holder=hers, by=world.worker, now=NOW)
-    off = applying.create_card_application(person=world.wang, kind="writeoff", minutes=90, by=world.worker, now=NOW)
-    applying.approve_card_application(row=off, by=world.colleague, now=NOW)
-    assert closing.close_card(row=hers, by=world.worker, now=NOW) == (0, 0)
+        transfers.repay_debt(holder=hers, by=world.worker, now=NOW)
+    off = applications.create_card_application(person=world.wang, kind="writeoff", minutes=90, by=world.worker, now=NOW)
+    applications.approve_card_application(row=off, by=world.colleague, now=NOW)
+    assert account_closure.close_card(row=hers, by=world.worker, now=NOW) == (0, 0)
     with pytest.raises(Http404):
-        moving.reverse_posting(holder=card, number=Posting.objects.get(kind="earn").number, by=world.worker, now=NOW)
+        transfers.reverse_posting(holder=card, number=Posting.objects.get(kind="earn").number, by=world.worker, now=NOW)
     assert not findings()
 
 
 def test_communities_settle_what_they_gave_each_other(world: World, card: Holder) -> None:  # noqa: F811
     with pytest.raises(Refusal, match="谁也不欠谁"):
-        clearing.create_settlement(by=world.clerk, now=NOW)
+        settlements.create_settlement(by=world.clerk, now=NOW)
     Help.objects.update(home_path=world.yx.path)
-    lines = {one.path: one.open for one in between.compute_community_balances() if one.open}
+    lines = {one.path: one.open for one in community_balances.compute_community_balances() if one.open}
     assert lines == {world.yx.path: 120, world.gh.path: -120}
     with pytest.raises(Http404):
-        clearing.create_settlement(by=world.worker, now=NOW)
-    row = clearing.create_settlement(by=world.clerk, now=NOW)
+        settlements.create_settlement(by=world.worker, now=NOW)
+    row = settlements.create_settlement(by=world.clerk, now=NOW)
     with pytest.raises(Refusal, match="另一位同事"):
-        clearing.post_settlement(row=row, by=world.clerk, now=NOW)
-    clearing.sign_settlement(row=row, path=world.gh.path, by=world.worker, now=NOW)
-    clearing.sign_settlement(row=row, path=world.yx.path, by=world.stranger, now=NOW)
+        settlements.post_settlement(row=row, by=world.clerk, now=NOW)
+    settlements.sign_settlement(row=row, path=world.gh.path, by=world.worker, now=NOW)
+    settlements.sign_settlement(row=row, path=world.yx.path, by=world.stranger, now=NOW)
     street = replace(third(world), grants=world.clerk.grants)
     for _ in range(2):
-        clearing.post_settlement(row=row, by=street, now=NOW)
-    assert not any(one.open for one in between.compute_community_balances())
+        settlements.post_settlement(row=row, by=street, now=NOW)
+    assert not any(one.open for one in community_balances.compute_community_balances())
     assert sorted(Account.objects.filter(kind="partner").values_list("posted", flat=True)) == [-120, 120]
     with pytest.raises(Refusal, match="不能作废"):
-        clearing.discard_settlement(row=row, by=street, now=NOW)
+        settlements.discard_settlement(row=row, by=street, now=NOW)
     assert Clearing.objects.count() == 1
     assert not findings()
 
@@ -173,7 +187,9 @@ def test_communities_settle_what_they_gave_each_other(world: World, card: Holder
 def test_rules_on_trial_say_when_they_end(world: World) -> None:  # noqa: F811
     assert find_rules_end_date() is None
     day = later(days=10).date()
-    ruling.adopt_rule_pack(pack="changning", starts_on=day, ends_on=day + timedelta(days=9), by=world.clerk, now=NOON)
+    rule_sets.adopt_rule_pack(
+        pack="changning", starts_on=day, ends_on=day + timedelta(days=9), by=world.clerk, now=NOON
+    )
     assert find_rules_end_date() == day + timedelta(days=9)
     assert not Application.objects.exists()
 
@@ -189,11 +205,11 @@ def test_hours_lapse_only_where_the_rules_say_so_and_a_second_person_agrees(
     assert compute_expired_minutes(card.account, late) == 120
     ask = {"person": world.li, "kind": "lapse", "by": world.worker, "now": late}
     with pytest.raises(Refusal, match="没有那么多"):
-        applying.approve_card_application(
-            row=applying.create_card_application(**ask, minutes=121), by=world.colleague, now=late
+        applications.approve_card_application(
+            row=applications.create_card_application(**ask, minutes=121), by=world.colleague, now=late
         )
-    applying.approve_card_application(
-        row=applying.create_card_application(**ask, minutes=120), by=world.colleague, now=late
+    applications.approve_card_application(
+        row=applications.create_card_application(**ask, minutes=120), by=world.colleague, now=late
     )
     assert [balance(card.account), compute_expired_minutes(card.account, late)] == [0, 0]
     assert not findings()

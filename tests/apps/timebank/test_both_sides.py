@@ -7,13 +7,7 @@ from dataclasses import replace
 import pytest
 from django.http import Http404
 
-from mulin.apps.timebank.actions import (
-    accounts,
-    claims,
-    clearing,
-    helping,
-    moving,
-)
+from mulin.apps.timebank.actions import accounts, claims, helping, settlements, transfers
 from mulin.apps.timebank.actions.helping import HelpPlan
 from mulin.apps.timebank.models import Help, Holder, Posting
 from mulin.core.refusals import Refusal
@@ -39,9 +33,9 @@ def test_who_arranged_it_does_not_approve_it_even_after_it_was_rearranged(world:
 
 def test_a_keeper_does_not_audit_her_own_card(world: World, card: Holder) -> None:
     both = replace(world.clerk, person=str(world.li.uuid))
-    moving.donate_to_pool(holder=card, minutes=30, by=world.worker, now=NOW, key="given")
+    transfers.donate_to_pool(holder=card, minutes=30, by=world.worker, now=NOW, key="given")
     with pytest.raises(Refusal, match="您自己"):
-        moving.reverse_posting(holder=card, number=Posting.objects.get(key="given").number, by=both, now=NOW)
+        transfers.reverse_posting(holder=card, number=Posting.objects.get(key="given").number, by=both, now=NOW)
     accounts.freeze_or_thaw_account(row=card, kind="freeze", by=world.worker, now=NOW)
     with pytest.raises(Refusal, match="您自己"):
         accounts.freeze_or_thaw_account(row=card, kind="thaw", by=both, now=NOW)
@@ -50,21 +44,21 @@ def test_a_keeper_does_not_audit_her_own_card(world: World, card: Holder) -> Non
 @pytest.mark.usefixtures("card")
 def test_each_community_signs_its_own_line(world: World) -> None:
     Help.objects.update(home_path=world.yx.path)
-    row = clearing.create_settlement(by=world.clerk, now=NOW)
+    row = settlements.create_settlement(by=world.clerk, now=NOW)
     street = replace(third(world), grants=world.clerk.grants)
     everywhere = world.worker.grants + world.stranger.grants + world.clerk.grants
     signer, drawer = replace(world.worker, grants=everywhere), replace(world.clerk, grants=everywhere)
-    clearing.sign_settlement(row=row, path=world.gh.path, by=signer, now=NOW)
+    settlements.sign_settlement(row=row, path=world.gh.path, by=signer, now=NOW)
     assert [len(tasks(who, "hours.clearing")) for who in (world.worker, world.stranger, street)] == [0, 1, 1]
     for who, refused in ((street, Http404), (world.colleague, Http404), (signer, Refusal), (drawer, Refusal)):
         with pytest.raises(refused):
-            clearing.sign_settlement(row=row, path=world.yx.path, by=who, now=NOW)
-    clearing.sign_settlement(row=row, path=world.yx.path, objection="少算了一次", by=world.stranger, now=NOW)
+            settlements.sign_settlement(row=row, path=world.yx.path, by=who, now=NOW)
+    settlements.sign_settlement(row=row, path=world.yx.path, objection="少算了一次", by=world.stranger, now=NOW)
     with pytest.raises(Refusal, match="银杏里社区还没有签"):
-        clearing.post_settlement(row=row, by=street, now=NOW)
-    clearing.sign_settlement(row=row, path=world.yx.path, by=world.stranger, now=NOW)
+        settlements.post_settlement(row=row, by=street, now=NOW)
+    settlements.sign_settlement(row=row, path=world.yx.path, by=world.stranger, now=NOW)
     for who in (signer, drawer):
         with pytest.raises(Refusal, match="另一位同事"):
-            clearing.post_settlement(row=row, by=who, now=NOW)
-    assert clearing.post_settlement(row=row, by=street, now=NOW).agreed_at
+            settlements.post_settlement(row=row, by=who, now=NOW)
+    assert settlements.post_settlement(row=row, by=street, now=NOW).agreed_at
     assert not findings()

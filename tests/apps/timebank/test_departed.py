@@ -9,8 +9,8 @@ from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
 
-from mulin.apps.timebank import book
-from mulin.apps.timebank.actions import applying, claims, closing
+from mulin.apps.timebank import ledger_store
+from mulin.apps.timebank.actions import account_closure, applications, claims
 from mulin.apps.timebank.models import Account, Application, Help, Holder, Posting
 from mulin.core.access.models import Login
 from mulin.core.people.models import Person
@@ -85,7 +85,7 @@ def test_nobody_uses_it_any_more(town: Town) -> None:
 def test_nobody_gives_it_hours_or_is_helped_in_his_name(town: Town) -> None:
     world = town.world  # noqa: F811
     with pytest.raises(Refusal, match="对方已经不在这里住了"):
-        applying.create_card_application(person=world.wang, kind="gift", minutes=30, to=world.li, relation="spouse", by=world.worker,
+        applications.create_card_application(person=world.wang, kind="gift", minutes=30, to=world.li, relation="spouse", by=world.worker,
                        now=DIED)  # fmt: skip
     when = {"day": f"{later(days=7):%Y-%m-%d}", "starts": "09:00", "ends": "10:00", "service": "visit", "key": "p"}
     for pair in ({"helper": str(town.card.account), "served": world.wang.name}, {"helper": world.li.name}):
@@ -123,7 +123,7 @@ def test_what_he_earned_is_credited_and_goes_to_his_family(town: Town) -> None:
     assert town.balance() == 180
     assert other.post(asked, {"do": "agree"}).status_code == 302
     hers = Account.objects.get(pk=Holder.objects.get(person=world.wang).account)
-    assert (town.balance(), hers.posted, Account.objects.get(pk=book.POOL).posted) == (0, 180, 0)
+    assert (town.balance(), hers.posted, Account.objects.get(pk=ledger_store.POOL).posted) == (0, 180, 0)
     assert world.li.name not in town.desk.get(reverse("timebank:find"), {"view": "to_close"}).content.decode()
     page = town.desk.get(reverse("timebank:account", args=[world.li.uuid]))
     assert "已注销" in page.content.decode()
@@ -148,7 +148,7 @@ def test_an_heir_who_is_gone_herself_gets_nothing(town: Town) -> None:
     Person.objects.filter(pk=town.world.wang.pk).update(left_on=DIED.date())
     town.world.wang.refresh_from_db()
     with pytest.raises(Refusal, match="对方已经不在这里住了"):
-        applying.create_card_application(person=town.world.li, kind="close", minutes=0, to=town.world.wang, relation="spouse",
+        applications.create_card_application(person=town.world.li, kind="close", minutes=0, to=town.world.wang, relation="spouse",
                        by=town.world.worker, now=DIED)  # fmt: skip
     claims.approve_help(row=town.late, by=third(town.world), now=DIED)
-    assert closing.close_card(row=town.card, by=town.world.worker, now=DIED) == (0, 180)
+    assert account_closure.close_card(row=town.card, by=town.world.worker, now=DIED) == (0, 180)

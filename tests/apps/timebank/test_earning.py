@@ -11,8 +11,8 @@ from django.http import Http404
 from django.utils import timezone
 
 from mulin.apps.care.actions import visits
-from mulin.apps.timebank import book, checks
-from mulin.apps.timebank.actions import claims, helping, ruling
+from mulin.apps.timebank import checks, ledger_store
+from mulin.apps.timebank.actions import claims, helping, rule_sets
 from mulin.apps.timebank.actions.helping import HelpPlan
 from mulin.apps.timebank.models import Account, Help, Holder
 from mulin.apps.timebank.queries.rules import summarise_rule_set
@@ -70,7 +70,7 @@ def test_help_between_neighbours_becomes_minutes_on_the_card(world: World) -> No
     assert (card.balance, [line.minutes for line in card.lines]) == (120, [120])
     assert "上门看望" in card.lines[0].what
     again = claims.approve_help(row=row, by=world.worker, now=later(hours=31))
-    assert (again.approver, Account.objects.get(pk=book.ISSUE).posted) == (row.approver, -120)
+    assert (again.approver, Account.objects.get(pk=ledger_store.ISSUE).posted) == (row.approver, -120)
     assert not findings()
 
 
@@ -153,7 +153,7 @@ def test_a_visit_and_a_favour_are_not_arranged_for_the_same_hour(world: World) -
 
 def test_a_day_without_rules_is_said_when_it_is_arranged(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     day = later(days=2).date()
-    ruling.adopt_rule_pack(pack="nanjing", starts_on=day, ends_on=day + timedelta(days=3), by=world.clerk, now=NOON)
+    rule_sets.adopt_rule_pack(pack="nanjing", starts_on=day, ends_on=day + timedelta(days=3), by=world.clerk, now=NOON)
     planned(world, start=24 * 5)
     with pytest.raises(Refusal, match="3月8日还没有时间银行的规则"):
         planned(world, start=24 * 6)
@@ -269,8 +269,8 @@ def test_wrong_times_are_taken_back_whole_and_earned_anew(world: World) -> None:
 def test_a_street_lays_down_its_own_figures_and_says_where(world: World) -> None:
     day, own = later(days=10).date(), {"day_cap": 60, "expiry_days": 2 * 365}
     with pytest.raises(Refusal, match="哪次会议"):
-        ruling.adopt_rule_pack(pack="nanjing", starts_on=day, own=own, decided=" ", by=world.clerk, now=NOON)
-    row = ruling.adopt_rule_pack(
+        rule_sets.adopt_rule_pack(pack="nanjing", starts_on=day, own=own, decided=" ", by=world.clerk, now=NOON)
+    row = rule_sets.adopt_rule_pack(
         pack="nanjing", starts_on=day, own=own, decided="街道议事会第三次会", by=world.clerk, now=NOON
     )
     shown = summarise_rule_set(row)
@@ -284,15 +284,17 @@ def test_a_street_lays_down_its_own_figures_and_says_where(world: World) -> None
 
 def test_days_without_rules_are_refused_and_a_new_city_begins_tomorrow(world: World) -> None:
     day = later(days=10).date()
-    ruling.adopt_rule_pack(pack="changning", starts_on=day, ends_on=day + timedelta(days=9), by=world.clerk, now=NOON)
+    rule_sets.adopt_rule_pack(
+        pack="changning", starts_on=day, ends_on=day + timedelta(days=9), by=world.clerk, now=NOON
+    )
     with pytest.raises(Refusal, match="比开始还早"):
-        ruling.adopt_rule_pack(
+        rule_sets.adopt_rule_pack(
             pack="nanjing", starts_on=day + timedelta(days=15), ends_on=day, by=world.clerk, now=NOON
         )
     with pytest.raises(Refusal, match=r"月\d+日 没有规则"):
-        ruling.adopt_rule_pack(pack="nanjing", starts_on=day + timedelta(days=15), by=world.clerk, now=NOON)
+        rule_sets.adopt_rule_pack(pack="nanjing", starts_on=day + timedelta(days=15), by=world.clerk, now=NOON)
     with pytest.raises(Http404):
-        ruling.adopt_rule_pack(pack="nanjing", starts_on=day + timedelta(days=10), by=world.worker, now=NOON)
+        rule_sets.adopt_rule_pack(pack="nanjing", starts_on=day + timedelta(days=10), by=world.worker, now=NOON)
     late = confirmed(world, 3, 24 * 11)
     assert claims.approve_help(row=confirmed(world, 2, 24 * 12), by=world.colleague, now=later(days=15)).minutes == 120
     with pytest.raises(Refusal, match="一天最多记 2 小时"):

@@ -6,10 +6,10 @@ from datetime import timedelta
 
 import pytest
 
-from mulin.apps.timebank.actions import claims, helping, moving, objecting, proving, redeeming, ruling
+from mulin.apps.timebank.actions import certificates, claims, helping, objections, redemptions, rule_sets, transfers
 from mulin.apps.timebank.actions.helping import HelpPlan
 from mulin.apps.timebank.models import Help, Holder, RuleSet
-from mulin.apps.timebank.queries import between, served
+from mulin.apps.timebank.queries import community_balances, totals
 from mulin.apps.timebank.queries.statement import build_card_statement
 from mulin.core.people.models import Person
 from mulin.core.records import figures, retention
@@ -93,22 +93,22 @@ def test_ten_requests_are_open_at_once_and_each_is_due_in_a_week(world: World) -
 def test_an_appointment_is_asked_about_and_can_be_objected_to_once_it_is_over(world: World) -> None:
     row, times = plan(world, "2026-03-03 09:00", 120), ("2026-03-03 11:00", "2026-03-03 11:01")
     assert [due_days(world, "hours.record", now) for now in times] == [[], ["2026-03-17"]]
-    assert [objecting.can_object_to_help(row, moment(now)) for now in times] == [False, True]
+    assert [objections.can_object_to_help(row, moment(now)) for now in times] == [False, True]
 
 
 def test_a_card_covers_its_balance_less_what_is_promised(world: World, card: Holder) -> None:
     how = {"holder": card, "by": world.worker, "now": moment("2026-03-05")}
-    redeemed = [not refusal_of(redeeming.redeem_hours, minutes=minutes, **how) for minutes in (0, 121, 50, 71, 1)]
+    redeemed = [not refusal_of(redemptions.redeem_hours, minutes=minutes, **how) for minutes in (0, 121, 50, 71, 1)]
     assert redeemed == [False, False, True, False, True]
-    assert "卡里要留下 51 分钟" in refusal_of(moving.donate_to_pool, minutes=70, key="a", **how)
-    moving.donate_to_pool(minutes=60, key="b", **how)
-    moving.donate_to_pool(minutes=8, key="c", **how)
-    assert [not refusal_of(redeeming.redeem_hours, minutes=minutes, **how) for minutes in (2, 1)] == [False, True]
-    assert (build_card_statement(card.account).balance, served.get_pool_balance()) == (52, 68)
+    assert "卡里要留下 51 分钟" in refusal_of(transfers.donate_to_pool, minutes=70, key="a", **how)
+    transfers.donate_to_pool(minutes=60, key="b", **how)
+    transfers.donate_to_pool(minutes=8, key="c", **how)
+    assert [not refusal_of(redemptions.redeem_hours, minutes=minutes, **how) for minutes in (2, 1)] == [False, True]
+    assert (build_card_statement(card.account).balance, totals.get_pool_balance()) == (52, 68)
 
 
 def test_no_more_is_planned_or_paid_than_was_redeemed(world: World, card: Holder) -> None:
-    asked = redeeming.redeem_hours(holder=card, minutes=50, by=world.worker, now=moment("2026-03-05"))
+    asked = redemptions.redeem_hours(holder=card, minutes=50, by=world.worker, now=moment("2026-03-05"))
     assert "只兑换了 50 分钟" in refusal_of(plan, world, "2026-03-06 09:00", 51, world.wang, row=asked)
     assert credit(world, plan(world, "2026-03-06 09:00", 50, world.wang, row=asked), late=10).minutes == 50
 
@@ -122,7 +122,9 @@ def test_help_belongs_to_the_year_in_which_it_began(world: World) -> None:
     for starts, minutes in (("2026-06-01 09:00", 10), ("2026-12-31 23:40", 20), ("2027-01-01 00:00", 40)):
         credit(world, plan(world, starts, minutes))
     proofs = [
-        proving.issue_hours_certificate(person=world.li, year=year, by=world.worker, now=moment("2027-02-01 07:00"))
+        certificates.issue_hours_certificate(
+            person=world.li, year=year, by=world.worker, now=moment("2027-02-01 07:00")
+        )
         for year in (2026, 2027)
     ]
     assert [(str(one.first_on), str(one.last_on), one.times, one.minutes) for one in proofs] == [
@@ -134,8 +136,8 @@ def test_help_belongs_to_the_year_in_which_it_began(world: World) -> None:
 def test_the_pool_is_summed_from_new_year_to_new_year(world: World, card: Holder) -> None:
     edges = ("2026-12-31 23:59", "2027-01-01 00:00", "2027-12-31 23:59", "2028-01-01 00:00")
     for now, minutes in zip(edges, (1, 2, 4, 8), strict=True):
-        moving.donate_to_pool(holder=card, minutes=minutes, key=f"gift-{minutes}", by=world.worker, now=moment(now))
-    assert (served.compute_pool_year(2027), served.get_pool_balance()) == (served.PoolYear(6, 0, 0, None), 15)
+        transfers.donate_to_pool(holder=card, minutes=minutes, key=f"gift-{minutes}", by=world.worker, now=moment(now))
+    assert (totals.compute_pool_year(2027), totals.get_pool_balance()) == (totals.PoolYear(6, 0, 0, None), 15)
 
 
 def test_hours_are_published_from_ten_helpers_on_and_rounded_down(world: World) -> None:
@@ -146,9 +148,9 @@ def test_hours_are_published_from_ten_helpers_on_and_rounded_down(world: World) 
         for last in ("2026-03-18", "2026-03-19")
     ]
     assert hours == [None, 10]
-    assert served.compute_year_totals(2026) == (
-        served.HoursTotal(10, 650, 10),
-        [("桂花新村社区", served.HoursTotal(10, 650, 10))],
+    assert totals.compute_year_totals(2026) == (
+        totals.HoursTotal(10, 650, 10),
+        [("桂花新村社区", totals.HoursTotal(10, 650, 10))],
     )
 
 
@@ -156,7 +158,7 @@ def test_only_help_across_a_border_is_owed_between_communities(world: World, car
     visitor = person(world, "周守书", community="YX")
     for starts, minutes in (("2026-03-05 09:00", 30), ("2026-03-06 09:00", 45)):
         credit(world, plan(world, starts, minutes, visitor))
-    standing = {one.path: (one.gave, one.got, one.open) for one in between.compute_community_balances()}
+    standing = {one.path: (one.gave, one.got, one.open) for one in community_balances.compute_community_balances()}
     assert standing == {"BG/GH/": (0, 75, -75), "BG/YX/": (75, 0, 75)}
 
 
@@ -164,7 +166,7 @@ def test_new_rules_begin_tomorrow_at_the_earliest_and_the_old_ones_end_the_day_b
     def choose(first: str, last: str = "2026-06-30") -> str:
         days = {"starts_on": day(first), "ends_on": day(last)}
         return refusal_of(
-            ruling.adopt_rule_pack, pack="nanjing", by=world.clerk, now=moment("2026-03-02 07:00"), **days
+            rule_sets.adopt_rule_pack, pack="nanjing", by=world.clerk, now=moment("2026-03-02 07:00"), **days
         )
 
     assert "最早从明天起" in choose("2026-03-02")

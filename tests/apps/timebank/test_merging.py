@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from mulin.apps.timebank.actions import claims, moving, proving
+from mulin.apps.timebank.actions import certificates, claims, transfers
 from mulin.apps.timebank.models import Account, Holder, Posting
-from mulin.apps.timebank.queries import served
+from mulin.apps.timebank.queries import totals
 from mulin.apps.timebank.queries.statement import build_card_statement
 from mulin.core.groups import actions as groups
 from mulin.core.people.actions import merge_people, unmerge_people
@@ -51,7 +51,7 @@ def test_hours_go_over_and_come_back(world: World) -> None:  # noqa: F811
     assert [balance(first), balance(second)] == [120, 120]
     assert {name: rows for name, rows in everything().items() if name not in LEDGER} == before
     merge(world, li, again)
-    moving.donate_to_pool(
+    transfers.donate_to_pool(
         holder=Holder.objects.get(person=li), minutes=200, by=world.worker, now=later(days=5), key="d"
     )
     apart(world)
@@ -80,7 +80,7 @@ def test_one_certificate_covers_the_hours_of_both_records(world: World) -> None:
     li, world.li = world.li, person(world, "李大爷")
     earned(world, start=30)
     merge(world, li, world.li)
-    proof = proving.issue_hours_certificate(person=li, year=2026, by=world.worker, now=later(days=5))
+    proof = certificates.issue_hours_certificate(person=li, year=2026, by=world.worker, now=later(days=5))
     assert (proof.times, proof.minutes) == (2, 240)
 
 
@@ -91,4 +91,4 @@ def test_a_team_counts_the_hours_of_both_records_as_one_helper(world: World) -> 
     li, world.li = world.li, person(world, "李大爷")
     earned(world, start=30)
     merge(world, li, world.li)
-    assert served.compute_team_totals(2026, [team]) == [(team, 1, served.HoursTotal(2, 240, 1))]
+    assert totals.compute_team_totals(2026, [team]) == [(team, 1, totals.HoursTotal(2, 240, 1))]

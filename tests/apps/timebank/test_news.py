@@ -6,9 +6,9 @@ import pytest
 
 from mulin.apps.timebank import news
 from mulin.apps.timebank.actions import claims
-from mulin.core.news import NewsPeriod
 from mulin.core.people.actions.consents import record_consent, withdraw_consent
 from mulin.core.people.models import Purpose
+from mulin.core.publications.news import NewsPeriod
 from tests.apps.timebank.test_earning import confirmed
 from tests.world import NOON, build, later
 

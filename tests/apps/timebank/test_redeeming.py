@@ -9,18 +9,18 @@ from django.urls import reverse
 
 from mulin.apps.timebank.actions import (
     accounts,
-    applying,
+    applications,
     claims,
-    correcting,
+    corrections,
     helping,
-    moving,
-    objecting,
-    redeeming,
+    objections,
+    redemptions,
+    transfers,
 )
 from mulin.apps.timebank.actions.helping import HelpPlan
 from mulin.apps.timebank.models import Help, Holder
-from mulin.apps.timebank.queries.people import find_person_id_by_card
-from mulin.core.people.actions.moving import record_departure, undo_departure
+from mulin.apps.timebank.queries.person_lookup import find_person_id_by_card
+from mulin.core.people.actions.moves import record_departure, undo_departure
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import by_card, news, person, seen_by, tasks
 from tests.apps.timebank.test_earning import findings
@@ -34,10 +34,10 @@ NOW, OVER = later(days=3), later(days=4, hours=1)
 @pytest.fixture
 def booked(world: World, card: Holder) -> Help:
     """李志强 redeems an hour, and 钱师傅 is to cut his hair."""
-    asked = applying.create_card_application(
+    asked = applications.create_card_application(
         person=world.li, kind="redeem", minutes=60, service="hair", by=seen_by(world.li), now=NOW
     )
-    applying.approve_card_application(row=asked, by=world.worker, now=NOW)
+    applications.approve_card_application(row=asked, by=world.worker, now=NOW)
     said = HelpPlan("hair", person(world, "钱师傅"), card.person, later(days=4), OVER, from_card=True)
     return helping.plan_help(said=said, place_path=world.gh.path, by=world.worker, now=NOW)
 
@@ -52,7 +52,7 @@ def test_the_hours_go_to_whoever_gave_the_help(world: World, card: Holder, booke
     assert "钱师傅约好" in news(world.li)
     assert accounts.get_account_balance(card.account) == 120
     with pytest.raises(Refusal, match="最多还能用 1 小时"):
-        redeeming.redeem_hours(holder=card, minutes=61, by=world.worker, now=NOW)
+        redemptions.redeem_hours(holder=card, minutes=61, by=world.worker, now=NOW)
     claims.approve_help(row=give(world, booked), by=world.colleague, now=OVER)
     assert [accounts.get_account_balance(row.account) for row in Holder.objects.all()] == [60, 60]
     assert not findings()
@@ -68,7 +68,7 @@ def test_when_nobody_gives_it_the_hours_stay(world: World, card: Holder, booked:
     assert tasks(world.worker, "hours.asked")
     helping.cancel_help(row=booked, by=world.worker, now=NOW)
     assert "没有安排成" in news(world.li)
-    assert redeeming.redeem_hours(holder=card, minutes=120, by=world.worker, now=NOW).state == "asked"
+    assert redemptions.redeem_hours(holder=card, minutes=120, by=world.worker, now=NOW).state == "asked"
 
 
 @pytest.mark.parametrize("counts", [False, True])
@@ -76,11 +76,11 @@ def test_an_objection_after_payment_gives_her_hours_back(
     world: World, card: Holder, booked: Help, *, counts: bool
 ) -> None:
     claims.approve_help(row=give(world, booked), by=world.colleague, now=OVER)
-    objecting.object_to_help(row=booked, objection="no", by=seen_by(world.li), now=OVER)
+    objections.object_to_help(row=booked, objection="no", by=seen_by(world.li), now=OVER)
     for involved in (world.worker, world.colleague):
         with pytest.raises(Refusal, match="另一位同事"):
-            objecting.answer_help_objection(row=booked, counts=True, why="没有错", by=involved, now=OVER)
-    objecting.answer_help_objection(row=booked, counts=counts, why="两边都问过了", by=world.clerk, now=OVER)
+            objections.answer_help_objection(row=booked, counts=True, why="没有错", by=involved, now=OVER)
+    objections.answer_help_objection(row=booked, counts=counts, why="两边都问过了", by=world.clerk, now=OVER)
     assert accounts.get_account_balance(card.account) == 120
     assert all("两边都问过了" in news(who) for who in (world.li, booked.helper))
     assert tasks(world.colleague, "hours.approve" if counts else "hours.asked")
@@ -95,7 +95,7 @@ def test_not_like_this_stops_approval_until_it_is_corrected(world: World, card: 
     assert "半个钟头" not in shown
     with pytest.raises(Refusal, match="说不对"):
         claims.approve_help(row=booked, by=world.colleague, now=OVER)
-    correcting.correct_help_times(row=booked, began=OVER - timedelta(minutes=30), ended=OVER, by=world.clerk, now=OVER)
+    corrections.correct_help_times(row=booked, began=OVER - timedelta(minutes=30), ended=OVER, by=world.clerk, now=OVER)
     helping.confirm_help(row=booked, by=seen_by(world.li), now=OVER)
     claims.approve_help(row=booked, by=world.colleague, now=OVER)
     assert accounts.get_account_balance(card.account) == 90
@@ -133,7 +133,7 @@ def test_her_appointment_stands_again_if_nobody_has_taken_it_over(world: World, 
 
 
 def test_an_offer_that_meets_a_redemption_settles_it(world: World, card: Holder) -> None:
-    asked = redeeming.redeem_hours(holder=card, minutes=60, service="hair", by=world.worker, now=NOW)
+    asked = redemptions.redeem_hours(holder=card, minutes=60, service="hair", by=world.worker, now=NOW)
     offer = helping.request_or_offer_help(
         person=world.wang, service="hair", words="", offers=True, by=world.worker, now=NOW
     )
@@ -161,24 +161,24 @@ def test_the_question_who_is_meant_lets_a_retyped_name_through(world: World, boo
 
 def test_her_card_is_not_closed_after_a_mistaken_death(world: World, card: Holder) -> None:
     record_departure(person=world.li, by=world.worker, now=NOW)
-    closing = applying.create_card_application(person=world.li, kind="close", minutes=0, by=world.worker, now=NOW)
+    closing = applications.create_card_application(person=world.li, kind="close", minutes=0, by=world.worker, now=NOW)
     undo_departure(person=world.li, by=world.worker, now=NOW)
     with pytest.raises(Refusal, match="已经定了"):
-        applying.approve_card_application(row=closing, by=world.colleague, now=NOW)
+        applications.approve_card_application(row=closing, by=world.colleague, now=NOW)
     assert accounts.get_account_balance(card.account) == 120
 
 
 def test_hours_that_were_redeemed_are_not_given_away(world: World, card: Holder, booked: Help) -> None:
     hers = {"by": seen_by(world.li), "now": NOW}
-    gift = applying.create_card_application(
+    gift = applications.create_card_application(
         person=world.li, kind="gift", minutes=90, to=world.wang, relation="spouse", **hers
     )
     with pytest.raises(Refusal, match="留下 1 小时"):
-        applying.approve_card_application(row=gift, by=world.worker, now=NOW)
+        applications.approve_card_application(row=gift, by=world.worker, now=NOW)
     with pytest.raises(Refusal, match="留下 1 小时"):
-        moving.donate_to_pool(holder=card, minutes=61, key="too-much", **hers)
+        transfers.donate_to_pool(holder=card, minutes=61, key="too-much", **hers)
     for _twice in range(2):
-        moving.donate_to_pool(holder=card, minutes=60, key="the-rest", **hers)
+        transfers.donate_to_pool(holder=card, minutes=60, key="the-rest", **hers)
     claims.approve_help(row=give(world, booked), by=world.colleague, now=OVER)
     assert accounts.get_account_balance(card.account) == 0
     assert not findings()

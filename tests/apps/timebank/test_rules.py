@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from mulin.apps.timebank.queries.between import CommunityBalance, compute_debts_from_balances
-from mulin.apps.timebank.queries.served import HoursTotal, filter_publishable_totals
-from mulin.apps.timebank.rules.numbers import compute_account_number, is_account_number
+from mulin.apps.timebank.queries.community_balances import CommunityBalance, compute_debts_from_balances
+from mulin.apps.timebank.queries.totals import HoursTotal, filter_publishable_totals
+from mulin.apps.timebank.rules.account_numbers import compute_account_number, is_account_number
 from mulin.apps.timebank.rules.packs import load_rule_packs
-from mulin.apps.timebank.rules.sentences import format_minutes
+from mulin.apps.timebank.rules.refusal_text import format_minutes
 
 
 def test_an_account_number_ends_in_its_luhn_digit() -> None:

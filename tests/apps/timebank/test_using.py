@@ -12,18 +12,18 @@ from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
 
-from mulin.apps.timebank import book, checks, news
-from mulin.apps.timebank.actions import accounts, anchoring, claims, closing, moving, proving, ruling
+from mulin.apps.timebank import checks, ledger_store, news
+from mulin.apps.timebank.actions import account_closure, accounts, anchoring, certificates, claims, rule_sets, transfers
 from mulin.apps.timebank.models import Account, Help, Holder, Posting, Proof
-from mulin.apps.timebank.queries import served
-from mulin.apps.timebank.queries.people import resolve_person_or_card
-from mulin.apps.timebank.queries.sealed import AnchoredHead, find_anchored_head
+from mulin.apps.timebank.queries import totals
+from mulin.apps.timebank.queries.anchored_head import AnchoredHead, find_anchored_head
+from mulin.apps.timebank.queries.person_lookup import resolve_person_or_card
 from mulin.apps.timebank.queries.statement import build_card_statement
 from mulin.core.groups import actions as groups
 from mulin.core.groups.models import Group
-from mulin.core.news import NewsPeriod
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
+from mulin.core.publications.news import NewsPeriod
 from mulin.core.records.days import record_daily_checksum
 from mulin.core.records.models import Chain
 from mulin.core.refusals import Refusal
@@ -48,25 +48,25 @@ def balance(number: int) -> int:
 def test_time_is_donated_and_used_but_never_twice(world: World, card: Holder) -> None:  # noqa: F811
     key, now, by = str(uuid.uuid4()), later(days=3), as_resident(world.li)
     for _ in range(2):
-        moving.donate_to_pool(holder=card, minutes=30, by=by, now=now, key=key)
-    moving.redeem_hours(holder=card, minutes=10, by=world.worker, now=now, key="use")
-    assert [balance(number) for number in (card.account, book.POOL)] == [90, 30], (
+        transfers.donate_to_pool(holder=card, minutes=30, by=by, now=now, key=key)
+    transfers.redeem_hours(holder=card, minutes=10, by=world.worker, now=now, key="use")
+    assert [balance(number) for number in (card.account, ledger_store.POOL)] == [90, 30], (
         "redeemed hours stay until she is helped"
     )
     with pytest.raises(Refusal, match="最多还能用 1 小时 30 分钟"):
-        moving.donate_to_pool(holder=card, minutes=91, by=by, now=now, key="more")
+        transfers.donate_to_pool(holder=card, minutes=91, by=by, now=now, key="more")
     with pytest.raises(Http404):
-        moving.donate_to_pool(holder=card, minutes=1, by=as_resident(world.wang), now=now, key="thief")
+        transfers.donate_to_pool(holder=card, minutes=1, by=as_resident(world.wang), now=now, key="thief")
     assert not findings()
 
 
 def test_a_card_of_somebody_who_moved_away_is_paused_then_closed(world: World, card: Holder) -> None:  # noqa: F811
     accounts.freeze_or_thaw_account(row=card, kind="freeze", by=world.worker, now=later(days=3))
     with pytest.raises(Refusal, match="暂停了"):
-        moving.donate_to_pool(holder=card, minutes=1, by=world.worker, now=later(days=3), key="x")
+        transfers.donate_to_pool(holder=card, minutes=1, by=world.worker, now=later(days=3), key="x")
     accounts.freeze_or_thaw_account(row=card, kind="thaw", by=world.worker, now=later(days=3))
-    closing.close_card(row=card, by=world.worker, now=later(days=4))
-    assert (balance(card.account), balance(book.POOL)) == (0, 120)
+    account_closure.close_card(row=card, by=world.worker, now=later(days=4))
+    assert (balance(card.account), balance(ledger_store.POOL)) == (0, 120)
     with pytest.raises(Refusal, match="已经注销"):
         claims.approve_help(row=confirmed(world, 1, 200), by=world.colleague, now=later(days=20))
     with pytest.raises(Http404):
@@ -82,11 +82,11 @@ def test_nobody_opens_a_card_for_who_has_died(world: World) -> None:  # noqa: F8
 
 
 def test_a_certificate_is_taken_from_the_ledger_and_tells_of_later_corrections(world: World, card: Holder) -> None:  # noqa: F811
-    made = proving.issue_hours_certificate(person=world.li, year=2026, by=as_resident(world.li), now=later(days=4))
-    assert proving.issue_hours_certificate(person=world.li, year=2026, by=world.worker, now=later(days=4)) == made
+    made = certificates.issue_hours_certificate(person=world.li, year=2026, by=as_resident(world.li), now=later(days=4))
+    assert certificates.issue_hours_certificate(person=world.li, year=2026, by=world.worker, now=later(days=4)) == made
     assert (made.times, made.minutes) == (1, 120)
     with pytest.raises(Refusal, match="还没有记进卡里的时间"):
-        proving.issue_hours_certificate(person=world.wang, year=2026, by=world.worker, now=later(days=4))
+        certificates.issue_hours_certificate(person=world.wang, year=2026, by=world.worker, now=later(days=4))
     page = Client().get("/hours/proof/", {"number": made.number.lower().replace("-", " ")}).content.decode()
     assert "和现在的账本一样" in page
     assert "李**" in page
@@ -102,17 +102,17 @@ def test_a_certificate_is_taken_from_the_ledger_and_tells_of_later_corrections(w
 
 
 def test_few_helpers_are_no_public_figure(world: World, card: Holder, monkeypatch: pytest.MonkeyPatch) -> None:  # noqa: F811
-    assert served.compute_year_totals(2026) == (None, [])
+    assert totals.compute_year_totals(2026) == (None, [])
     assert "不到 10 位" in Client().get("/hours/?year=2026").content.decode()
-    monkeypatch.setattr(served, "MIN_PUBLIC_HELPERS", 1)
-    assert served.compute_year_totals(2026) == (
-        served.HoursTotal(1, 120, 1),
-        [("桂花新村社区", served.HoursTotal(1, 120, 1))],
+    monkeypatch.setattr(totals, "MIN_PUBLIC_HELPERS", 1)
+    assert totals.compute_year_totals(2026) == (
+        totals.HoursTotal(1, 120, 1),
+        [("桂花新村社区", totals.HoursTotal(1, 120, 1))],
     )
 
 
 def test_forgetting_her_leaves_the_ledger_whole_and_without_her(world: World, card: Holder) -> None:  # noqa: F811
-    proving.issue_hours_certificate(person=world.li, year=2026, by=world.worker, now=later(days=4))
+    certificates.issue_hours_certificate(person=world.li, year=2026, by=world.worker, now=later(days=4))
     part = next(holding for holding in personal_data.list_personal_data_stores() if holding.name == "timebank")
     assert next(str(card.account) in row.text for row in part.lines(world.li))
     done = part.erase(world.li, world.worker, later(days=5))
@@ -178,7 +178,7 @@ def test_whom_the_worker_means(world: World, card: Holder) -> None:  # noqa: F81
 def test_the_rules_of_today_stand_on_the_public_page(world: World) -> None:  # noqa: F811
     now = timezone.now()
     assert "起步规则" in Client().get("/hours/").content.decode()
-    ruling.adopt_rule_pack(pack="nanjing", starts_on=(now + timedelta(days=2)).date(), by=world.clerk, now=now)
+    rule_sets.adopt_rule_pack(pack="nanjing", starts_on=(now + timedelta(days=2)).date(), by=world.clerk, now=now)
     assert "南京" not in Client().get("/hours/").content.decode()
     assert [step for step in checks._verify_rule_coverage() if not isinstance(step, int)] == []
 
@@ -187,6 +187,6 @@ def test_a_team_has_a_sum_and_nobody_in_it_a_figure(world: World, card: Holder) 
     team = groups.create_group(key="t", kind="team", name="桂花义工队", place=world.gh, by=world.clerk, now=NOON)
     for person in (world.li, world.wang):
         groups.add_group_member(group=team, person=person, by=world.clerk, now=NOON)
-    assert served.compute_team_totals(2026, Group.objects.filter(pk=team.pk)) == [
-        (team, 2, served.HoursTotal(1, 120, 1))
+    assert totals.compute_team_totals(2026, Group.objects.filter(pk=team.pk)) == [
+        (team, 2, totals.HoursTotal(1, 120, 1))
     ]

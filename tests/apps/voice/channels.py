@@ -18,13 +18,13 @@ from django.utils import timezone
 
 from mulin.apps.diary.models import DiaryEntry
 from mulin.apps.surveys.models import Survey, SurveyWords
-from mulin.apps.voice.actions import sheets
+from mulin.apps.voice.actions import paper_forms
 from mulin.apps.voice.models import Channel, Sheet, WeChatMessage
 from mulin.core.access.models import ApiKey, Login
 from mulin.core.gate import SYSTEM
 from mulin.core.notifications.models import Wish
 from mulin.core.places.models import Place
-from mulin.project import messages
+from mulin.project import message_import
 from tests.apps.surveys import surveys
 from tests.apps.voice.open311.conftest import INSIDE, square, token
 from tests.apps.voice.wechat import stand_in
@@ -138,7 +138,7 @@ class TypedForm(Line):
     channel = Channel.PAPER
 
     def say(self, words: str, name: str = "") -> Answer:
-        [sheet] = sheets.create_paper_sheets(
+        [sheet] = paper_forms.create_paper_sheets(
             form=Sheet.Form.SAY, place=self.world.gh, copies=1, by=self.world.worker, now=timezone.now()
         )
         sent = {**self.fields(), "words": words, "name": name, "words_public": "no"}
@@ -174,7 +174,7 @@ class Diary(Line):
 class Web(Door):
     """One's own phone, without an account."""
 
-    module, channel, bound = "apps.voice.views.say", Channel.WEB, "mulin.apps.voice.views.enough.DAILY_LIMIT"
+    module, channel, bound = "apps.voice.views.say", Channel.WEB, "mulin.apps.voice.views.rate_limit.DAILY_LIMIT"
 
     def prepare(self) -> None:
         self.client = Client()
@@ -199,7 +199,7 @@ class SignedIn(Web):
 class UnitSays(Door):
     """A unit of the territory speaks up."""
 
-    module, channel, bound = "apps.voice.desk.units", Channel.WEB, "mulin.apps.voice.views.enough.DAILY_LIMIT"
+    module, channel, bound = "apps.voice.desk.units", Channel.WEB, "mulin.apps.voice.views.rate_limit.DAILY_LIMIT"
     has_name = False
 
     def prepare(self) -> None:
@@ -259,10 +259,10 @@ class FromFile(Door):
         self.lines += 1
         with path.open("w", encoding="utf-8", errors="ignore", newline="") as file:
             csv.writer(file).writerows([["编号", "用户", "内容"], [self.lines, name, words]])
-        outcome = messages.import_messages_file(
+        outcome = message_import.import_messages_file(
             path, place=self.world.gh, by=SYSTEM, now=timezone.now(), chosen={}, dry=False
         )
-        messages.write_rejects_file(back, outcome)
+        message_import.write_rejects_file(back, outcome)
         return Answer(outcome.new == 1, back.read_text("utf-8-sig"))
 
 

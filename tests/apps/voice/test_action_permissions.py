@@ -9,33 +9,33 @@ from uuid import uuid4
 
 from mulin.apps.voice import personal_data
 from mulin.apps.voice.actions import (
-    answering,
-    attributing,
+    bulk,
     categories,
-    clocks,
+    commitments,
+    deadlines,
+    evaluations,
     imported,
     intake,
-    joining,
-    judging,
-    many,
+    linking,
+    location,
+    matter_creation,
     matters,
-    mistaken,
-    opening,
-    own,
+    paper_forms,
     petitions,
     photos,
-    promising,
+    receipts,
+    reminders,
     routes,
     rules,
-    sheets,
-    slips,
+    speaker_actions,
+    speaker_corrections,
     speakers,
     tickets,
-    urging,
-    whereabouts,
+    unit_actions,
+    voiding,
 )
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.apps.voice.actions.slips import Receipt
+from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.actions.transition import lock_matter
 from mulin.apps.voice.models import Commitment, Learnt, Matter, Sheet, Voice
 from mulin.apps.voice.rules import petition
@@ -55,10 +55,10 @@ HOLDER = "matter.open or unit"
 WORDING = {"title": "楼道灯", "description": "灯不亮", "category": "shared", "klass": "ordinary"}
 UNCHECKED = {
     intake.record_voice: Open("anybody may speak, also without an account"),
-    joining.record_voice_about_matter: Open("anybody may speak, and only the voice that she records is linked"),
-    many.run_bulk_action: Open("it only repeats the action it is given, which checks"),
+    linking.record_voice_about_matter: Open("anybody may speak, and only the voice that she records is linked"),
+    bulk.run_bulk_action: Open("it only repeats the action it is given, which checks"),
     categories.record_category_decision: Step(matters.open_matter),
-    opening.create_voice_links: Step(joining.link_voice_to_matter),
+    matter_creation.create_voice_links: Step(linking.link_voice_to_matter),
     photos.delete_resident_attachments: Step(intake.withdraw_voice),
     personal_data.erase_voice: Step(grant_erasure_request, through=personal_data),
     personal_data.shred_texts: Step(grant_erasure_request, through=personal_data),
@@ -96,19 +96,19 @@ def open_matter(s: Scene, speaker: Person | None = None) -> str:
         intake.set_words_public: OWN,
         intake.confirm_recorded_words: f"{OWN} but not recorder",
         intake.withdraw_voice: OWN,
-        own.run_speaker_action: OWN,
-        whereabouts.set_voice_location: "voice.record",
-        whereabouts.transfer_voice_to_community: OPENER,
-        attributing.reassign_voice_speaker: "voice.record and people.read",
+        speaker_actions.run_speaker_action: OWN,
+        location.set_voice_location: "voice.record",
+        location.transfer_voice_to_community: OPENER,
+        speaker_corrections.reassign_voice_speaker: "voice.record and people.read",
         speakers.promote_follower_to_evaluator: "voice.record or voice.judge or speaker",
-        slips.issue_receipts_for_printing: "voice.record",
+        receipts.issue_receipts_for_printing: "voice.record",
         intake.answer_voice_directly: OPENER,
         intake.refer_voice_elsewhere: OPENER,
         imported.close_imported_voice: OPENER,
-        mistaken.void_mistaken_voice: "voice.record",
-        mistaken.replace_mistyped_voice: "recorder",
-        sheets.create_paper_sheets: "voice.record",
-        sheets.type_in_sheet: "voice.record",
+        voiding.void_mistaken_voice: "voice.record",
+        voiding.replace_mistyped_voice: "recorder",
+        paper_forms.create_paper_sheets: "voice.record",
+        paper_forms.type_in_sheet: "voice.record",
         tickets.record_ticket: "voice.record",
         tickets.correct_ticket: OPENER,
         tickets.save_ticket_reply: OPENER,
@@ -121,18 +121,18 @@ def test_a_voice(s: Scene) -> None:
     number = hear(s)
     do(intake.add_voice_supplement, number=number, words="是三楼的灯")
     do(intake.set_words_public, number=number, public=True)
-    do(own.run_speaker_action, number=number, what="hide", text="")
+    do(speaker_actions.run_speaker_action, number=number, what="hide", text="")
     do(intake.confirm_recorded_words, number=number, by=s.colleague)
-    do(whereabouts.set_voice_location, number=number, text="三楼", at_home=False)
+    do(location.set_voice_location, number=number, text="三楼", at_home=False)
     do(speakers.promote_follower_to_evaluator, number=number)
-    do(slips.issue_receipts_for_printing, numbers=[number], succeeded=bool)
+    do(receipts.issue_receipts_for_printing, numbers=[number], succeeded=bool)
     do(intake.withdraw_voice, number=number)
-    do(attributing.reassign_voice_speaker, number=hear(s), person=s.world.li)
+    do(speaker_corrections.reassign_voice_speaker, number=hear(s), person=s.world.li)
     do(intake.answer_voice_directly, number=hear(s), text="明天就换")
     do(intake.refer_voice_elsewhere, number=hear(s), where="供电所")
     do(imported.close_imported_voice, voice=record(s).voice, state=Voice.State.ANSWERED, reply="换好了")
-    do(whereabouts.transfer_voice_to_community, number=hear(s), community=s.world.yx, text="是银杏里的楼")
-    do(mistaken.void_mistaken_voice, number=hear(s))
+    do(location.transfer_voice_to_community, number=hear(s), community=s.world.yx, text="是银杏里的楼")
+    do(voiding.void_mistaken_voice, number=hear(s))
     call = do(
         tickets.record_ticket, ticket=tickets.HotlineTicket("DH01"), words="井盖响", community=s.world.gh
     ).thread.number
@@ -142,9 +142,9 @@ def test_a_voice(s: Scene) -> None:
 
     wrong = hear(s)
     Voice.objects.filter(thread__number=wrong).update(slip_printed_at=None)
-    do(mistaken.replace_mistyped_voice, number=wrong, record=lambda: record(s))
-    (sheet,) = do(sheets.create_paper_sheets, form=Sheet.Form.values[0], place=s.world.gh, copies=1)
-    do(sheets.type_in_sheet, code=sheet.code, act=lambda _sheet: wrong)
+    do(voiding.replace_mistyped_voice, number=wrong, record=lambda: record(s))
+    (sheet,) = do(paper_forms.create_paper_sheets, form=Sheet.Form.values[0], place=s.world.gh, copies=1)
+    do(paper_forms.type_in_sheet, code=sheet.code, act=lambda _sheet: wrong)
 
 
 @who_may(
@@ -153,13 +153,13 @@ def test_a_voice(s: Scene) -> None:
         matters.edit_matter_text: OPENER,
         matters.assign_matter_to_unit: OPENER,
         categories.recategorise_matter: OPENER,
-        joining.link_voice_to_matter: OPENER,
-        joining.lock_accompanying_voices: OPENER,
-        joining.link_own_voice: "speaker or slip",
-        joining.unlink_voice_from_matter: OPENER,
-        joining.split_matter: OPENER,
-        joining.merge_matters: OPENER,
-        joining.unmerge_matter: OPENER,
+        linking.link_voice_to_matter: OPENER,
+        linking.lock_accompanying_voices: OPENER,
+        linking.link_own_voice: "speaker or slip",
+        linking.unlink_voice_from_matter: OPENER,
+        linking.split_matter: OPENER,
+        linking.merge_matters: OPENER,
+        linking.unmerge_matter: OPENER,
     }
 )
 def test_opening_and_joining(s: Scene) -> None:
@@ -172,129 +172,129 @@ def test_opening_and_joining(s: Scene) -> None:
     do(categories.recategorise_matter, number=number, category="other", reason="分错了")
 
     second = hear(s, s.world.li)
-    do(joining.lock_accompanying_voices, matter.thread.voice, together=[second])
-    do(joining.link_voice_to_matter, voice=second, matter=number)
-    do(joining.unlink_voice_from_matter, voice=second, matter=number, reason="不是一件事")
-    do(joining.link_own_voice, voice=second, matter=number, by=s.party("speaker", s.world.li))
-    do(joining.split_matter, number=number, voices=[second], reason="两件事", **WORDING)
-    do(joining.merge_matters, number=second, into=number, reason="还是一件事")
-    do(joining.unmerge_matter, number=second, reason="并错了")
+    do(linking.lock_accompanying_voices, matter.thread.voice, together=[second])
+    do(linking.link_voice_to_matter, voice=second, matter=number)
+    do(linking.unlink_voice_from_matter, voice=second, matter=number, reason="不是一件事")
+    do(linking.link_own_voice, voice=second, matter=number, by=s.party("speaker", s.world.li))
+    do(linking.split_matter, number=number, voices=[second], reason="两件事", **WORDING)
+    do(linking.merge_matters, number=second, into=number, reason="还是一件事")
+    do(linking.unmerge_matter, number=second, reason="并错了")
 
     # Between two communities it takes the verb in both.
     far = record_at(s, s.world.yx)
     matters.open_matter(number=far, by=s.clerk, now=s.now, **WORDING)
     both = {"reason": "一件事", "allowed": "matter.open and matter.open elsewhere", "by": s.clerk}
-    do(joining.merge_matters, number=far, into=number, **both)
-    do(joining.link_voice_to_matter, voice=record_at(s, s.world.yx), matter=number, **both)
+    do(linking.merge_matters, number=far, into=number, **both)
+    do(linking.link_voice_to_matter, voice=record_at(s, s.world.yx), matter=number, **both)
 
 
 @who_may(
     {
-        answering.accept_matter: HOLDER,
-        answering.undo_acceptance: HOLDER,
-        answering.request_call_to_speaker: HOLDER,
-        answering.set_next_milestone: HOLDER,
-        answering.make_commitment: HOLDER,
-        answering.propose_commitment_date: HOLDER,
-        answering.report_matter_progress: HOLDER,
-        answering.deliver_commitment: HOLDER,
-        answering.reply_to_evaluation: HOLDER,
-        answering.explain_cannot_be_done: HOLDER,
-        answering.decline_matter: HOLDER,
-        answering.propose_handover: HOLDER,
-        answering.answer_handover: "matter.open or next unit but not unit",
+        unit_actions.accept_matter: HOLDER,
+        unit_actions.undo_acceptance: HOLDER,
+        unit_actions.request_call_to_speaker: HOLDER,
+        unit_actions.set_next_milestone: HOLDER,
+        unit_actions.make_commitment: HOLDER,
+        unit_actions.propose_commitment_date: HOLDER,
+        unit_actions.report_matter_progress: HOLDER,
+        unit_actions.deliver_commitment: HOLDER,
+        unit_actions.reply_to_evaluation: HOLDER,
+        unit_actions.explain_cannot_be_done: HOLDER,
+        unit_actions.decline_matter: HOLDER,
+        unit_actions.propose_handover: HOLDER,
+        unit_actions.answer_handover: "matter.open or next unit but not unit",
         matters.record_call_outcome: "voice.record",
         matters.decide_extension_request: "matter.open but not unit",
-        clocks.pause_matter_clock: "matter.open but not unit",
-        clocks.resume_matter_clock: OPENER,
-        urging.urge_matter_holder: "matter.steer",
-        urging.supervise_matter: "matter.steer",
-        urging.end_matter_supervision: "matter.steer",
+        deadlines.pause_matter_clock: "matter.open but not unit",
+        deadlines.resume_matter_clock: OPENER,
+        reminders.urge_matter_holder: "matter.steer",
+        reminders.supervise_matter: "matter.steer",
+        reminders.end_matter_supervision: "matter.steer",
     }
 )
 def test_answering(s: Scene) -> None:
     number, unit, day = open_matter(s), s.world.unit, s.today + timedelta(days=3)
     do = partial(s.do, number=number, by=unit)
-    do(answering.accept_matter, by=s.worker)
-    do(answering.undo_acceptance)
-    answering.accept_matter(number=number, by=unit, now=s.now)
-    do(answering.undo_acceptance, allowed="unit")  # what it accepted itself
-    do(urging.urge_matter_holder, text="请快一点", due=day, by=s.clerk)
-    do(urging.supervise_matter, text="街道盯着", due=day, by=s.clerk)
-    do(urging.end_matter_supervision, text="不盯了", by=s.clerk)
-    do(clocks.pause_matter_clock, reason=next(iter(clocks.PAUSE_REASONS)), until=day, text="等配件", by=s.worker)
-    do(clocks.resume_matter_clock, by=s.worker)
+    do(unit_actions.accept_matter, by=s.worker)
+    do(unit_actions.undo_acceptance)
+    unit_actions.accept_matter(number=number, by=unit, now=s.now)
+    do(unit_actions.undo_acceptance, allowed="unit")  # what it accepted itself
+    do(reminders.urge_matter_holder, text="请快一点", due=day, by=s.clerk)
+    do(reminders.supervise_matter, text="街道盯着", due=day, by=s.clerk)
+    do(reminders.end_matter_supervision, text="不盯了", by=s.clerk)
+    do(deadlines.pause_matter_clock, reason=next(iter(deadlines.PAUSE_REASONS)), until=day, text="等配件", by=s.worker)
+    do(deadlines.resume_matter_clock, by=s.worker)
     s.do(
         matters.record_call_outcome,
-        request=do(answering.request_call_to_speaker, text="几楼？"),
+        request=do(unit_actions.request_call_to_speaker, text="几楼？"),
         outcome="三楼",
         by=s.worker,
     )
-    do(answering.set_next_milestone, text="先买灯", due=day)
-    do(answering.make_commitment, what="换灯", due=day)
-    do(answering.propose_commitment_date, due=day + timedelta(days=2), text="灯没到")
+    do(unit_actions.set_next_milestone, text="先买灯", due=day)
+    do(unit_actions.make_commitment, what="换灯", due=day)
+    do(unit_actions.propose_commitment_date, due=day + timedelta(days=2), text="灯没到")
     do(matters.decide_extension_request, agreed=False, by=s.worker)
-    answering.propose_commitment_date(
+    unit_actions.propose_commitment_date(
         number=number, due=day + timedelta(days=2), text="来电话说灯没到", by=s.colleague, now=s.now
     )
     s.party("proposer", replace(s.colleague, groups=frozenset()))
     do(matters.decide_extension_request, agreed=True, allowed="matter.open but not unit or proposer", by=s.worker)
-    do(answering.report_matter_progress, text="灯到了")
+    do(unit_actions.report_matter_progress, text="灯到了")
     do(
-        answering.deliver_commitment,
+        unit_actions.deliver_commitment,
         commitment=Commitment.objects.get().uuid,
         text="换了",
         photos=[photos.Photo(photo())],
     )
-    do(answering.reply_to_evaluation, text="再坏请告诉我们")
+    do(unit_actions.reply_to_evaluation, text="再坏请告诉我们")
 
     # A second unit with a promise of its own does not answer for that of the first.
     shared = open_matter(s)
-    answering.make_commitment(number=shared, what="换灯", due=day, by=unit, now=s.now)
+    unit_actions.make_commitment(number=shared, what="换灯", due=day, by=unit, now=s.now)
     with write_to_register(**s.system) as writer:
         held = lock_matter(writer, shared)
-        promising.create_commitment(held, name=str(uuid4()), owner=s.world.water, what="修水管", due=day)
+        commitments.create_commitment(held, name=str(uuid4()), owner=s.world.water, what="修水管", due=day)
         held.save_and_notify()
     first = {"number": shared, "commitment": Commitment.objects.get(delivered_at=None, what="换灯").uuid}
-    do(answering.propose_commitment_date, **first, due=day + timedelta(days=2), text="灯没到")
-    do(answering.deliver_commitment, **first, text="换了", photos=[photos.Photo(photo())])
+    do(unit_actions.propose_commitment_date, **first, due=day + timedelta(days=2), text="灯没到")
+    do(unit_actions.deliver_commitment, **first, text="换了", photos=[photos.Photo(photo())])
 
-    do(answering.explain_cannot_be_done, number=open_matter(s), text="不归我们管", ground="物业合同")
-    do(answering.decline_matter, number=(returned := open_matter(s)), reason="不是我们的灯")
+    do(unit_actions.explain_cannot_be_done, number=open_matter(s), text="不归我们管", ground="物业合同")
+    do(unit_actions.decline_matter, number=(returned := open_matter(s)), reason="不是我们的灯")
     do(matters.assign_matter_to_unit, number=returned, unit=s.world.property, allowed="matter.steer", by=s.clerk)
-    answering.accept_matter(number=returned, by=unit, now=s.now)
-    do(answering.propose_handover, number=returned, unit=s.world.water, text="是水管")
+    unit_actions.accept_matter(number=returned, by=unit, now=s.now)
+    do(unit_actions.propose_handover, number=returned, unit=s.world.water, text="是水管")
     s.dismiss("other unit")
-    do(answering.answer_handover, number=returned, agreed=True, text="", by=s.party("next unit", s.world.water_unit))
+    do(unit_actions.answer_handover, number=returned, agreed=True, text="", by=s.party("next unit", s.world.water_unit))
 
 
 @who_may(
     {
-        judging.record_call_attempt: "voice.judge",
-        judging.record_evaluation: "voice.judge but not unit or unit's officer or recorder",
-        attributing.remove_misattributed_evaluation: "voice.judge and matter.steer or caller and voice.judge but not unit",
-        judging.reopen_closed_matter: OWN,
+        evaluations.record_call_attempt: "voice.judge",
+        evaluations.record_evaluation: "voice.judge but not unit or unit's officer or recorder",
+        speaker_corrections.remove_misattributed_evaluation: "voice.judge and matter.steer or caller and voice.judge but not unit",
+        evaluations.reopen_closed_matter: OWN,
     }
 )
 def test_judging(s: Scene) -> None:
     other, number, callback = hear(s, s.world.li), open_matter(s), s.world.callback
-    joining.link_voice_to_matter(voice=other, matter=number, by=s.worker, now=s.now)
-    answering.explain_cannot_be_done(number=number, text="不归我们管", ground="物业合同", by=s.world.unit, now=s.now)
+    linking.link_voice_to_matter(voice=other, matter=number, by=s.worker, now=s.now)
+    unit_actions.explain_cannot_be_done(number=number, text="不归我们管", ground="物业合同", by=s.world.unit, now=s.now)
     s.party("recorder", replace(s.worker, groups=frozenset()))
     s.party("caller", callback)
     s.party("unit's officer", person := s.person("物业经理"))
     appoint_to_office(group=s.world.property, title="经理", person=person, starts_on=date(2024, 1, 1), **s.system)
     do = partial(s.do, by=callback)
-    judge = partial(do, judging.record_evaluation, heard=True, solved=True, satisfied=5)
+    judge = partial(do, evaluations.record_evaluation, heard=True, solved=True, satisfied=5)
     outsider = {"allowed": "voice.record and people.read but not unit", "by": s.secretary}
-    do(attributing.reassign_voice_speaker, number=other, person=s.person("赵春兰"), **outsider)
+    do(speaker_corrections.reassign_voice_speaker, number=other, person=s.person("赵春兰"), **outsider)
     do(speakers.promote_follower_to_evaluator, number=other, allowed="voice.record or voice.judge but not unit")
-    do(judging.record_call_attempt, voice=Voice.objects.get(thread__number=number), declined=False, again_at=None)
+    do(evaluations.record_call_attempt, voice=Voice.objects.get(thread__number=number), declined=False, again_at=None)
     judge(voice=number, how="phone")
-    do(attributing.remove_misattributed_evaluation, number=number)
+    do(speaker_corrections.remove_misattributed_evaluation, number=number)
     judge(voice=number, how="card", allowed="speaker or slip", by=s.party("speaker", s.world.wang))
     do(intake.withdraw_voice, number=other, allowed="voice.record but not unit or recorder", by=s.secretary)
-    do(judging.reopen_closed_matter, voice=number, text="又坏了", by=s.secretary)
+    do(evaluations.reopen_closed_matter, voice=number, text="又坏了", by=s.secretary)
 
 
 @who_may(

@@ -9,9 +9,9 @@ from types import SimpleNamespace
 import pytest
 from django.test import Client
 
-from mulin.apps.voice.actions import intake, joining
-from mulin.apps.voice.queries import open_texts
-from mulin.apps.voice.queries.alike import SimilarItem, find_similar_items
+from mulin.apps.voice.actions import intake, linking
+from mulin.apps.voice.queries import similarity_index
+from mulin.apps.voice.queries.similar import SimilarItem, find_similar_items
 from mulin.core.gate import Viewer
 from mulin.engines.text import Index
 from tests.apps.voice.test_main_job import heard, opened
@@ -74,9 +74,9 @@ def test_what_is_over_drops_out_and_what_is_undone_comes_back(world: World) -> N
     opened(world, two, title="二楼楼道灯不亮")
     intake.withdraw_voice(number=three, by=world.worker, now=later(hours=2), forget=True)
     assert set(numbers(found(world))) == {one, two}
-    joining.merge_matters(number=two, into=one, by=world.worker, now=later(hours=3), reason="同一件")
+    linking.merge_matters(number=two, into=one, by=world.worker, now=later(hours=3), reason="同一件")
     assert numbers(found(world)) == [one]
-    joining.unmerge_matter(number=two, by=world.worker, now=later(hours=4), reason="不是一件")
+    linking.unmerge_matter(number=two, by=world.worker, now=later(hours=4), reason="不是一件")
     assert set(numbers(found(world))) == {one, two}
 
 
@@ -89,7 +89,7 @@ def test_the_matter_of_another_community_must_be_very_near(world: World) -> None
 
 
 def test_another_register_or_another_day_begins_anew(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    keeper = open_texts.OpenTextIndex()
+    keeper = similarity_index.OpenTextIndex()
     heard(world)
     assert len(keeper.find_similar(SAID, now=NOON, most=9, least=0.1)) == 1
     seen = keeper._memory
@@ -100,16 +100,18 @@ def test_another_register_or_another_day_begins_anew(world: World, monkeypatch: 
     keeper._memory.seq, keeper._memory.head = 1, "another register"
     assert len(keeper.find_similar(SAID, now=NOON + timedelta(days=1), most=9, least=0.1)) == 1
     assert keeper._memory.head != "another register"
-    monkeypatch.setattr(open_texts, "MAX_INLINE_TEXTS", 1)
-    started: list[open_texts.Thread] = []
-    monkeypatch.setattr(open_texts.Thread, "start", lambda self: started.append(self))  # noqa: PLW0108 - a method
+    monkeypatch.setattr(similarity_index, "MAX_INLINE_TEXTS", 1)
+    started: list[similarity_index.Thread] = []
+    monkeypatch.setattr(similarity_index.Thread, "start", lambda self: started.append(self))  # noqa: PLW0108 - a method
     for _ in range(3):
         heard(world)
     assert len(keeper.find_similar(SAID, now=NOON + timedelta(days=1), most=9, least=0.1)) == 1, (
         "the old one serves meanwhile"
     )
     (builder,) = started
-    monkeypatch.setattr(open_texts, "connection", SimpleNamespace(close=lambda: None))  # the thread's own, otherwise
+    monkeypatch.setattr(
+        similarity_index, "connection", SimpleNamespace(close=lambda: None)
+    )  # the thread's own, otherwise
     builder.run()
     assert len(keeper.find_similar(SAID, now=NOON + timedelta(days=1), most=9, least=0.1)) == 4
 

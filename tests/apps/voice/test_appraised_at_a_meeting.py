@@ -8,7 +8,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from mulin.apps.voice.actions import answering, intake, joining
+from mulin.apps.voice.actions import intake, linking, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Commitment, Evaluation, Matter
 from mulin.core.events import CommitmentAppraised, publish_event
@@ -35,7 +35,7 @@ def link_voice(world: World, number: str, speaker: Speaker) -> None:
     said = intake.record_voice(
         by=world.worker, now=later(), words="灯还是不亮", channel="counter", place=world.door, speaker=speaker
     )
-    joining.link_voice_to_matter(voice=said.voice.thread.number, matter=number, by=world.worker, now=later(hours=2))
+    linking.link_voice_to_matter(voice=said.voice.thread.number, matter=number, by=world.worker, now=later(hours=2))
 
 
 @pytest.fixture
@@ -88,7 +88,7 @@ def test_who_spoke_twice_and_appraises_twice_has_one_say(world: World, number: s
 
 def test_a_merged_matter_is_judged_where_it_goes_on(world: World, number: str) -> None:
     home = a_matter(world, "三楼没有灯", Speaker(person=world.li))
-    joining.merge_matters(number=number, into=home, by=world.worker, now=later(hours=2), reason="同一盏")
+    linking.merge_matters(number=number, into=home, by=world.worker, now=later(hours=2), reason="同一盏")
     done(world, home)
     appraise(world, number)
     assert Evaluation.objects.get().matter.thread.number == home
@@ -96,9 +96,11 @@ def test_a_merged_matter_is_judged_where_it_goes_on(world: World, number: str) -
 
 def test_who_wrote_the_units_answer_neither_enters_nor_gives_a_judgement(world: World, number: str) -> None:
     writer = world.colleague
-    answering.make_commitment(number=number, what="换灯", due=later(days=3).date(), by=world.unit, now=later(hours=3))
-    answering.deliver_commitment(
-        number=number, commitment=Commitment.objects.get().uuid, text="换了", photos=[answering.Photo(photo())],
+    unit_actions.make_commitment(
+        number=number, what="换灯", due=later(days=3).date(), by=world.unit, now=later(hours=3)
+    )
+    unit_actions.deliver_commitment(
+        number=number, commitment=Commitment.objects.get().uuid, text="换了", photos=[unit_actions.Photo(photo())],
         by=writer, now=later(days=5),
     )  # fmt: skip
     with pytest.raises(Refusal, match="请换一位同事来登记"):

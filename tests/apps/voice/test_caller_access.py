@@ -9,7 +9,7 @@ import pytest
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.voice.actions import answering, intake, joining, judging, matters
+from mulin.apps.voice.actions import evaluations, intake, linking, matters, unit_actions
 from mulin.apps.voice.models import Evaluation, Voice
 from mulin.core import gate
 from mulin.core.gate import Grant, Viewer
@@ -48,8 +48,8 @@ def numbers(world: World) -> Numbers:
     for number in (made.running, made.first):
         wording = {"title": "维修", "description": "维修", "category": "shared", "klass": "ordinary"}
         matters.open_matter(number=number, ask=world.property, **wording, **acting)
-    joining.link_voice_to_matter(voice=made.second, matter=made.first, **acting)
-    answering.explain_cannot_be_done(
+    linking.link_voice_to_matter(voice=made.second, matter=made.first, **acting)
+    unit_actions.explain_cannot_be_done(
         number=made.first, text="等拆迁", ground="征收公告", by=world.unit, now=timezone.now()
     )
     return made
@@ -116,7 +116,7 @@ def test_she_sees_a_speaker_until_her_own_work_on_it_is_over(world: World, numbe
 
 def test_a_speaker_who_judged_meanwhile_leaves_the_list_with_a_reason(world: World, numbers: Numbers) -> None:
     caller, holder = caller_of(world), Viewer(slips=frozenset({numbers.first}))
-    judging.record_evaluation(
+    evaluations.record_evaluation(
         voice=numbers.first, heard=True, solved=True, satisfied=5, how="slip", by=holder, now=timezone.now()
     )
     assert seen(world.callback) == {numbers.second}

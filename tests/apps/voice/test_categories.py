@@ -10,7 +10,7 @@ import pytest
 from django.core.cache import cache
 from django.http import Http404
 
-from mulin.apps.voice.actions import categories, intake, learning
+from mulin.apps.voice.actions import categories, classifier_training, intake
 from mulin.apps.voice.models import Category, Decision, Learnt, Matter
 from mulin.apps.voice.queries import categories as known
 from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
@@ -35,7 +35,7 @@ def _fresh() -> Iterator[None]:
 
 
 def learn(now: datetime = NOON) -> None:
-    jobs.enqueue_job(learning.NAME, by=SYSTEM, now=now)
+    jobs.enqueue_job(classifier_training.NAME, by=SYSTEM, now=now)
     job = run_next_job(lambda: now)
     assert job is not None
     job.refresh_from_db()
@@ -100,7 +100,9 @@ def test_a_correction_stands_in_the_register_and_is_an_example(world: World) -> 
     assert Entry.objects.filter(thread=matter.thread, verb="recategorised").count() == 1
     page = signed_in("gh-worker", "worker", world.gh).get(f"/t/{number}/").content.decode()
     assert "改了类别：楼道与公共设施 → 物业服务" in page
-    assert [example.label for example in learning.iter_training_examples({"property", "shared"})] == ["property"]
+    assert [example.label for example in classifier_training.iter_training_examples({"property", "shared"})] == [
+        "property"
+    ]
     assert clean()
 
 
@@ -142,7 +144,7 @@ def test_words_that_are_erased_go_from_every_version_the_next_night(world: World
     now = Learnt.objects.get(in_use=True)
     assert (now.version, now.forgotten_at) == (3, None)
     assert now.examples == 27, "the matter stays, in the worker's public words"
-    read = [example.detail for example in learning.iter_training_examples({"culture", "green", "shared"})]
+    read = [example.detail for example in classifier_training.iter_training_examples({"culture", "green", "shared"})]
     assert read.count("猫在车库里叫，第0回") == 1, "of two, one is erased"
     with pytest.raises(Refusal, match="已经删掉"):
         categories.activate_classifier_version(version=1, by=STEWARD, now=later(days=4))
@@ -152,7 +154,7 @@ def test_words_that_are_erased_go_from_every_version_the_next_night(world: World
 
 def test_old_versions_lose_their_bytes_not_their_figures(world: World) -> None:
     lesson(world)
-    for day in range(learning.VERSIONS_KEPT + 3):
+    for day in range(classifier_training.VERSIONS_KEPT + 3):
         lesson(world, 1)
         learn(later(days=day))
     kept = Learnt.objects.order_by("version").values_list("version", "forgotten_at")
@@ -169,7 +171,7 @@ def test_figures_of_a_measured_version_are_on_the_page(world: World, monkeypatch
         words.save()
     learn()
     row = Learnt.objects.get()
-    table = learning.parse_confusion_matrix(row)
+    table = classifier_training.parse_confusion_matrix(row)
     assert row.measured == sum(table.values()) == 24
     assert row.right == round(1000 * sum(n for (truth, said), n in table.items() if truth == said) / 24)
     page = signed_in("office-1", "office", world.street).get("/desk/categories/").content.decode()

@@ -6,8 +6,8 @@ from datetime import date
 
 import pytest
 
-from mulin.apps.voice.rules import clock, rounds
-from mulin.apps.voice.rules.clock import TimeAllowance
+from mulin.apps.voice.rules import deadlines, rounds
+from mulin.apps.voice.rules.deadlines import TimeAllowance
 from mulin.apps.voice.rules.month import Month, parse_month
 from mulin.core.records.workdays import WorkingCalendar
 from tests.apps.voice.folding import march
@@ -28,16 +28,19 @@ HOLIDAY = WorkingCalendar({date(2026, 3, 4): False})
     ],
 )
 def test_when_a_clock_runs_out(start, allowance, end):
-    assert clock.add_time_allowance(march(start), allowance, HOLIDAY) == march(end)
+    assert deadlines.add_time_allowance(march(start), allowance, HOLIDAY) == march(end)
 
 
 def test_a_midnight_belongs_to_the_day_it_ends():
-    assert [clock.to_deadline_day(march(end)).day for end in ("10T00:00", "10T00:00:00.000001")] == [9, 10]
+    assert [deadlines.to_deadline_day(march(end)).day for end in ("10T00:00", "10T00:00:00.000001")] == [9, 10]
 
 
 def test_a_pause_takes_its_first_and_last_day_and_one_broken_off_not_the_day_it_ends():
-    assert [clock.count_pause_days(march("03T00:30"), date(2026, 3, day)) for day in (3, 5)] == [1, 3]
-    assert [clock.count_elapsed_pause_days(march("03T00:30"), march(at)) for at in ("03T23:59", "04T00:00")] == [0, 1]
+    assert [deadlines.count_pause_days(march("03T00:30"), date(2026, 3, day)) for day in (3, 5)] == [1, 3]
+    assert [deadlines.count_elapsed_pause_days(march("03T00:30"), march(at)) for at in ("03T23:59", "04T00:00")] == [
+        0,
+        1,
+    ]
 
 
 @pytest.mark.parametrize(
@@ -50,8 +53,10 @@ def test_a_pause_takes_its_first_and_last_day_and_one_broken_off_not_the_day_it_
 )
 def test_a_pause_from_tuesday_noon_until_monday_that_is_broken_off_on_friday(end, working, paused, resumed):
     at = march("03T12:00")
-    assert clock.extend_deadline_for_pause(march(end), at=at, until=date(2026, 3, 9), working=working) == march(paused)
-    assert clock.compute_resumed_deadline(march(end), paused_at=at, at=march("06T09:00"), working=working) == march(
+    assert deadlines.extend_deadline_for_pause(march(end), at=at, until=date(2026, 3, 9), working=working) == march(
+        paused
+    )
+    assert deadlines.compute_resumed_deadline(march(end), paused_at=at, at=march("06T09:00"), working=working) == march(
         resumed
     )
 
@@ -61,7 +66,7 @@ def test_a_pause_from_tuesday_noon_until_monday_that_is_broken_off_on_friday(end
     [("15T00:00", "12T00:00", "10T00:00", "13T00:00"), ("05T18:00", "03T12:00", "03T09:30", "05T15:30")],
 )
 def test_an_older_voice_brings_the_end_forward_and_keeps_what_pauses_added(end, was, now, expected):
-    assert clock.shift_deadline_to_new_start(march(end), was=march(was), now=march(now)) == march(expected)
+    assert deadlines.shift_deadline_to_new_start(march(end), was=march(was), now=march(now)) == march(expected)
 
 
 @pytest.mark.parametrize(
@@ -76,8 +81,8 @@ def test_an_older_voice_brings_the_end_forward_and_keeps_what_pauses_added(end, 
     ],
 )
 def test_a_clock_is_near_in_its_last_fifth_or_hour_and_late_from_its_end(start, now, nearness):
-    assert clock.classify_deadline(march("12T00:00"), start=march(start), now=march(now)) == nearness
-    assert clock.classify_deadline(None, start=march(start), now=march(now)) == "none"
+    assert deadlines.classify_deadline(march("12T00:00"), start=march(start), now=march(now)) == nearness
+    assert deadlines.classify_deadline(None, start=march(start), now=march(now)) == "none"
 
 
 @pytest.mark.parametrize(
@@ -92,8 +97,8 @@ def test_a_clock_is_near_in_its_last_fifth_or_hour_and_late_from_its_end(start, 
     ],
 )
 def test_each_step_up_hears_after_its_own_hours(told, now, wanted):
-    assert clock.is_escalation_due(march("02T00:00"), told, (24, 72, 168), now=march(now)) is wanted
-    assert not clock.is_escalation_due(None, told, (24, 72, 168), now=march(now))
+    assert deadlines.is_escalation_due(march("02T00:00"), told, (24, 72, 168), now=march(now)) is wanted
+    assert not deadlines.is_escalation_due(None, told, (24, 72, 168), now=march(now))
 
 
 @pytest.mark.parametrize(

@@ -9,15 +9,16 @@ from django.http import Http404
 from hypothesis import given
 from hypothesis import strategies as st
 
-from mulin.apps.voice.actions import answering, clocks, intake, joining, judging, matters
+from mulin.apps.voice.actions import deadlines, evaluations, intake, linking, matters, unit_actions
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.actions.rules import ResponseClassValues, set_response_class
 from mulin.apps.voice.models import Matter, ResponseClass
-from mulin.apps.voice.queries import classes
+from mulin.apps.voice.queries import response_classes
 from mulin.apps.voice.queries.matters import can_report_recurrence
 from mulin.apps.voice.queries.timeline import build_thread_history
-from mulin.apps.voice.rules import clock, news_words
-from mulin.apps.voice.rules.clock import TimeAllowance
+from mulin.apps.voice.rules import deadlines as deadlines_rules
+from mulin.apps.voice.rules import news_text
+from mulin.apps.voice.rules.deadlines import TimeAllowance
 from mulin.core.records import checks
 from mulin.core.records.days import ZONE, end_of_day, to_local_date
 from mulin.core.records.holidays import NOTICES
@@ -38,19 +39,21 @@ def is_midnight(moment: datetime) -> bool:
 
 @given(start=moments, days=st.integers(0, 400))
 def test_a_due_day_ends_at_local_midnight_whatever_the_zone_did_that_year(start: datetime, days: int) -> None:
-    end = clock.add_time_allowance(start, TimeAllowance(days=days))
+    end = deadlines_rules.add_time_allowance(start, TimeAllowance(days=days))
     assert is_midnight(end)
-    assert clock.to_deadline_day(end) == to_local_date(start) + timedelta(days=days)
+    assert deadlines_rules.to_deadline_day(end) == to_local_date(start) + timedelta(days=days)
     assert end > start
 
 
 @given(start=moments, days=st.integers(1, 40))
 def test_working_days_end_at_the_midnight_of_a_worked_day(start: datetime, days: int) -> None:
-    end = clock.add_time_allowance(start, TimeAllowance(working_days=days), KNOWN)
+    end = deadlines_rules.add_time_allowance(start, TimeAllowance(working_days=days), KNOWN)
     assert is_midnight(end)
-    assert KNOWN.is_working_day(clock.to_deadline_day(end))
-    assert KNOWN.count_working_days(to_local_date(start) + timedelta(days=1), clock.to_deadline_day(end)) == days
-    assert end >= clock.add_time_allowance(start, TimeAllowance(days=days))
+    assert KNOWN.is_working_day(deadlines_rules.to_deadline_day(end))
+    assert (
+        KNOWN.count_working_days(to_local_date(start) + timedelta(days=1), deadlines_rules.to_deadline_day(end)) == days
+    )
+    assert end >= deadlines_rules.add_time_allowance(start, TimeAllowance(days=days))
 
 
 @given(start=moments, minutes=st.integers(0, 5000), span=st.integers(0, 90), early=st.integers(0, 100_000))
@@ -65,14 +68,16 @@ def test_a_pause_moves_days_by_days_and_breaking_it_off_never_gives_more(
         (TimeAllowance(working_days=5), KNOWN),
         (TimeAllowance(hours=24), None),
     ):
-        end = clock.add_time_allowance(start, allowance, KNOWN)
-        moved = clock.extend_deadline_for_pause(end, at=at, until=until, working=working)
-        back = clock.compute_resumed_deadline(end, paused_at=at, at=back_at, working=working)
+        end = deadlines_rules.add_time_allowance(start, allowance, KNOWN)
+        moved = deadlines_rules.extend_deadline_for_pause(end, at=at, until=until, working=working)
+        back = deadlines_rules.compute_resumed_deadline(end, paused_at=at, at=back_at, working=working)
         assert end <= back <= moved
         assert is_midnight(moved) or allowance.hours
         assert is_midnight(back) or allowance.hours
         if not allowance.hours and working is None:
-            assert (clock.to_deadline_day(moved) - clock.to_deadline_day(end)).days == clock.count_pause_days(at, until)
+            assert (
+                deadlines_rules.to_deadline_day(moved) - deadlines_rules.to_deadline_day(end)
+            ).days == deadlines_rules.count_pause_days(at, until)
 
 
 def opened(world: World, klass: str = "ordinary", now: datetime = NOON) -> str:
@@ -106,15 +111,19 @@ def test_a_new_version_holds_from_its_day_and_old_matters_keep_theirs(world: Wor
     )
     same_day = opened(world)
     after = opened(world, now=later(days=1))
-    assert clock.to_deadline_day(get(before).due_at) == clock.to_deadline_day(get(same_day).due_at) == date(2026, 3, 9)
-    assert clock.to_deadline_day(get(after).due_at) == date(2026, 3, 10)  # Tuesday, and five working days
     assert (
-        classes.describe_response_class(get(before)).source
+        deadlines_rules.to_deadline_day(get(before).due_at)
+        == deadlines_rules.to_deadline_day(get(same_day).due_at)
+        == date(2026, 3, 9)
+    )
+    assert deadlines_rules.to_deadline_day(get(after).due_at) == date(2026, 3, 10)  # Tuesday, and five working days
+    assert (
+        response_classes.describe_response_class(get(before)).source
         == ResponseClass.objects.get(code="ordinary", ends_on__isnull=False).source
     )
-    answering.explain_cannot_be_done(number=before, text="办不了", ground="没钱", by=world.unit, now=later(days=2))
+    unit_actions.explain_cannot_be_done(number=before, text="办不了", ground="没钱", by=world.unit, now=later(days=2))
     voice = get(before).links.get().voice
-    judging.record_evaluation(
+    evaluations.record_evaluation(
         voice=voice.thread.number,
         heard=True,
         solved=False,
@@ -124,7 +133,9 @@ def test_a_new_version_holds_from_its_day_and_old_matters_keep_theirs(world: Wor
         now=later(days=2),
     )
     assert get(before).round == 2
-    assert clock.to_deadline_day(get(before).due_at) == date(2026, 3, 11)  # seven days as when it was opened, not five
+    assert deadlines_rules.to_deadline_day(get(before).due_at) == date(
+        2026, 3, 11
+    )  # seven days as when it was opened, not five
     assert not list(checks.run_integrity_checks())
 
 
@@ -138,10 +149,10 @@ def test_a_version_ends_on_the_day_before_the_next_begins(world: World) -> None:
 
 def test_the_newspaper_calls_a_promise_late_only_after_its_day(world: World) -> None:
     number = opened(world)
-    answering.make_commitment(number=number, what="修", due=date(2026, 3, 5), by=world.unit, now=NOON)
+    unit_actions.make_commitment(number=number, what="修", due=date(2026, 3, 5), by=world.unit, now=NOON)
     lines = load_thread_entries(get(number).thread)
     on_the_day, after = (
-        news_words.write_matter_story(number, "楼道灯不亮", "二楼", lines, voices=1, today=date(2026, 3, day)).deck
+        news_text.write_matter_story(number, "楼道灯不亮", "二楼", lines, voices=1, today=date(2026, 3, day)).deck
         for day in (5, 6)
     )
     assert on_the_day.endswith("答应3月5日以前办好")
@@ -178,10 +189,10 @@ def test_a_version_is_refused_when_it_makes_no_sense(world: World) -> None:
 def test_an_older_voice_moves_the_end_by_whole_days(world: World) -> None:
     old = intake.record_voice(by=world.worker, now=NOON, words="早说了", channel="counter", place=world.door)
     number = opened(world, now=later(days=2, hours=5))
-    joining.link_voice_to_matter(voice=old.voice.thread.number, matter=number, by=world.worker, now=later(days=3))
+    linking.link_voice_to_matter(voice=old.voice.thread.number, matter=number, by=world.worker, now=later(days=3))
     end = get(number).due_at
     assert is_midnight(end)
-    assert clock.to_deadline_day(end) == date(2026, 3, 9)
+    assert deadlines_rules.to_deadline_day(end) == date(2026, 3, 9)
     assert not list(checks.run_integrity_checks())
 
 
@@ -189,27 +200,27 @@ def test_pauses_are_limited_in_all_and_a_pause_broken_off_counts_what_it_took(wo
     number = opened(world, "utility")
     assert ResponseClass.objects.get(code="utility").pause_days == 7
     with pytest.raises(Refusal, match="最晚停到 2026-03-08"):
-        clocks.pause_matter_clock(
+        deadlines.pause_matter_clock(
             number=number, reason="party", until=date(2026, 3, 9), text="", by=world.worker, now=NOON
         )
-    clocks.pause_matter_clock(
+    deadlines.pause_matter_clock(
         number=number, reason="party", until=date(2026, 3, 8), text="出差", by=world.worker, now=NOON
     )
     assert get(number).due_at == later(hours=24) + (end_of_day(date(2026, 3, 8)) - NOON)
-    clocks.resume_matter_clock(number=number, by=world.worker, now=later(days=2))
+    deadlines.resume_matter_clock(number=number, by=world.worker, now=later(days=2))
     assert get(number).due_at == later(days=3)
     with pytest.raises(Refusal, match="还能停 5 天"):
-        clocks.pause_matter_clock(
+        deadlines.pause_matter_clock(
             number=number, reason="party", until=date(2026, 3, 9), text="", by=world.worker, now=later(days=2)
         )
-    clocks.pause_matter_clock(
+    deadlines.pause_matter_clock(
         number=number, reason="party", until=date(2026, 3, 8), text="", by=world.worker, now=later(days=2)
     )
-    assert clocks.resume_expired_pauses(now=later(days=6)) == 0
-    assert clocks.resume_expired_pauses(now=later(days=7)) == 1
-    assert clocks.resume_expired_pauses(now=later(days=7)) == 0
+    assert deadlines.resume_expired_pauses(now=later(days=6)) == 0
+    assert deadlines.resume_expired_pauses(now=later(days=7)) == 1
+    assert deadlines.resume_expired_pauses(now=later(days=7)) == 0
     with pytest.raises(Refusal, match="已经停满"):
-        clocks.pause_matter_clock(
+        deadlines.pause_matter_clock(
             number=number, reason="party", until=date(2026, 3, 9), text="", by=world.worker, now=later(days=7)
         )
     assert get(number).paused_until is None
@@ -218,12 +229,12 @@ def test_pauses_are_limited_in_all_and_a_pause_broken_off_counts_what_it_took(wo
 
 def test_a_promise_during_a_pause_keeps_its_day(world: World) -> None:
     number = opened(world)
-    clocks.pause_matter_clock(
+    deadlines.pause_matter_clock(
         number=number, reason="season", until=date(2026, 3, 20), text="", by=world.worker, now=NOON
     )
-    answering.make_commitment(number=number, what="修", due=date(2026, 3, 25), by=world.unit, now=later(days=1))
-    clocks.resume_matter_clock(number=number, by=world.worker, now=later(days=2))
-    assert clock.to_deadline_day(get(number).due_at) == date(2026, 3, 25)
+    unit_actions.make_commitment(number=number, what="修", due=date(2026, 3, 25), by=world.unit, now=later(days=1))
+    deadlines.resume_matter_clock(number=number, by=world.worker, now=later(days=2))
+    assert deadlines_rules.to_deadline_day(get(number).due_at) == date(2026, 3, 25)
     assert not list(checks.run_integrity_checks())
 
 
@@ -234,27 +245,27 @@ def told(number: str) -> list[str]:
 def test_late_goes_up_one_step_at_a_time_and_never_twice(world: World) -> None:
     number = opened(world)
     end = get(number).due_at
-    assert clocks.escalate_overdue_matters(now=end + timedelta(hours=23, minutes=59)) == 0
-    assert clocks.escalate_overdue_matters(now=end + timedelta(hours=24)) == 1
-    assert clocks.escalate_overdue_matters(now=end + timedelta(hours=24)) == 0
+    assert deadlines.escalate_overdue_matters(now=end + timedelta(hours=23, minutes=59)) == 0
+    assert deadlines.escalate_overdue_matters(now=end + timedelta(hours=24)) == 1
+    assert deadlines.escalate_overdue_matters(now=end + timedelta(hours=24)) == 0
     after_a_week = end + timedelta(days=7)
-    assert [clocks.escalate_overdue_matters(now=after_a_week) for _ in range(4)] == [1, 1, 0, 0]
+    assert [deadlines.escalate_overdue_matters(now=after_a_week) for _ in range(4)] == [1, 1, 0, 0]
     assert told(number) == ["晚了，报给桂花新村居委会", "晚了，报给街道办事处", "晚了，报给街道办事处领导班子"]
     assert get(number).holder == world.property  # telling takes nothing off whoever has to do it
-    answering.make_commitment(number=number, what="修", due=date(2026, 3, 20), by=world.unit, now=after_a_week)
+    unit_actions.make_commitment(number=number, what="修", due=date(2026, 3, 20), by=world.unit, now=after_a_week)
     assert (get(number).told, get(number).due_at) == (3, end), "a promise alone does not end being late"
     assert "过了最迟的 3月9日 才承诺" in [line.what for line in build_thread_history(get(number).thread)]
     matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=after_a_week)
     assert get(number).told == 0
-    assert clocks.escalate_overdue_matters(now=end_of_day(date(2026, 3, 20)) + timedelta(hours=25)) == 1
+    assert deadlines.escalate_overdue_matters(now=end_of_day(date(2026, 3, 20)) + timedelta(hours=25)) == 1
     assert len(told(number)) == 4
     assert not list(checks.run_integrity_checks())
 
 
 def test_danger_is_told_the_minute_it_is_late(world: World) -> None:
     number = opened(world, "danger")
-    assert clocks.escalate_overdue_matters(now=later(hours=1, minutes=59)) == 0
-    assert clocks.escalate_overdue_matters(now=later(hours=2)) == 1
+    assert deadlines.escalate_overdue_matters(now=later(hours=1, minutes=59)) == 0
+    assert deadlines.escalate_overdue_matters(now=later(hours=2)) == 1
     assert told(number) == ["晚了，报给桂花新村居委会"]
 
 
@@ -262,17 +273,17 @@ def test_danger_is_told_the_minute_it_is_late(world: World) -> None:
 def test_an_answer_is_judged_for_seven_days_and_called_broken_for_ninety_more(world: World, *, done: bool) -> None:
     number, answer = opened(world), {"by": world.unit, "now": NOON}
     if done:
-        answering.make_commitment(number=number, what="修", due=date(2026, 3, 5), **answer)
+        unit_actions.make_commitment(number=number, what="修", due=date(2026, 3, 5), **answer)
         promise = get(number).commitments.get().uuid
-        answering.deliver_commitment(
+        unit_actions.deliver_commitment(
             number=number, commitment=promise, text="修好了", photos=[Photo(photo())], **answer
         )
     else:
-        answering.explain_cannot_be_done(number=number, text="办不了", ground="没钱", **answer)
+        unit_actions.explain_cannot_be_done(number=number, text="办不了", ground="没钱", **answer)
     end, last, second = end_of_day(date(2026, 3, 9)), end_of_day(date(2026, 6, 7)), timedelta(seconds=1)
-    assert [judging.close_evaluation_windows(now=at) for at in (end - second, end)] == [0, 1]
+    assert [evaluations.close_evaluation_windows(now=at) for at in (end - second, end)] == [0, 1]
     assert [can_report_recurrence(get(number), now=at) for at in (last, last + second)] == [True, False]
     again = {"voice": number, "text": "又坏了", "by": world.worker}
     with pytest.raises(Refusal, match="超过 90 天"):
-        judging.reopen_closed_matter(**again, now=last + second)
-    assert judging.reopen_closed_matter(**again, now=last).round == 2
+        evaluations.reopen_closed_matter(**again, now=last + second)
+    assert evaluations.reopen_closed_matter(**again, now=last).round == 2

@@ -20,7 +20,7 @@ from django.utils import timezone
 from mulin import portal
 from mulin.apps.diary.actions import entries
 from mulin.apps.diary.actions.entries import DiaryInput
-from mulin.apps.voice.actions import sheets
+from mulin.apps.voice.actions import paper_forms
 from mulin.apps.voice.models import Sheet
 from mulin.core.access.viewers import SLIPS
 from mulin.core.gate import SYSTEM
@@ -99,7 +99,7 @@ def entry(world: World) -> Typing:
 
 
 def sheet(world: World) -> Typing:
-    [row] = sheets.create_paper_sheets(form=Sheet.Form.SAY, place=world.gh, copies=1, by=world.worker, now=later())
+    [row] = paper_forms.create_paper_sheets(form=Sheet.Form.SAY, place=world.gh, copies=1, by=world.worker, now=later())
     return worker(world, f"/desk/paper/{row.code}/", words="石阶松了")
 
 

@@ -11,10 +11,10 @@ from django.test import Client
 from mulin.apps.reports.actions import topics
 from mulin.apps.reports.queries import month
 from mulin.apps.reports.queries.overview import compute_overview
-from mulin.apps.voice.actions import intake, mistaken
+from mulin.apps.voice.actions import intake, voiding
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Voice
-from mulin.apps.voice.queries import requests, voices
+from mulin.apps.voice.queries import service_requests, voices
 from mulin.apps.voice.rules.month import Month
 from mulin.core.gate import SYSTEM
 from mulin.core.records import checks, figures, retention, search
@@ -31,16 +31,18 @@ def say(world: World, words: str = "三楼的灯不亮", **more: Any) -> Voice:
 def test_it_keeps_its_number_and_is_in_no_list_and_no_figure(world: World) -> None:
     wrong, right = say(world, "狗叫"), say(world, "灯不亮")
     number = wrong.thread.number
-    mistaken.void_mistaken_voice(number=number, by=world.worker, now=later(minutes=5))
+    voiding.void_mistaken_voice(number=number, by=world.worker, now=later(minutes=5))
     wrong.refresh_from_db()
     assert (wrong.state, wrong.due_at, wrong.thread.number) == ("mistake", None, number)
     assert Thread.objects.get(number=number).state == "mistake"
     assert [row.pk for row in voices.list_unhandled_voices(world.worker)] == [right.pk]
-    assert [row.pk for row in requests.filter_service_requests(requests.ServiceRequestFilters())] == [right.pk]
+    assert [row.pk for row in service_requests.filter_service_requests(service_requests.ServiceRequestFilters())] == [
+        right.pk
+    ]
     assert [
         row["status"]
-        for row in requests.serialize_service_requests(
-            requests.filter_service_requests(requests.ServiceRequestFilters(numbers=(number,)))
+        for row in service_requests.serialize_service_requests(
+            service_requests.filter_service_requests(service_requests.ServiceRequestFilters(numbers=(number,)))
         )
     ] == ["closed"]
     day = NOON.date()
@@ -56,7 +58,7 @@ def test_it_keeps_its_number_and_is_in_no_list_and_no_figure(world: World) -> No
 
 def test_the_register_says_so_without_words(world: World) -> None:
     voice = say(world)
-    mistaken.void_mistaken_voice(number=voice.thread.number, by=world.worker, now=NOON)
+    voiding.void_mistaken_voice(number=voice.thread.number, by=world.worker, now=NOON)
     entry = Entry.objects.get(verb="entered_by_mistake")
     assert (entry.thread, entry.payload, entry.actor) == (voice.thread, "{}", world.worker.ref)
 
@@ -73,18 +75,18 @@ def test_what_was_built_on_stays(world: World) -> None:
     intake.add_voice_supplement(number=added.thread.number, words="四楼也是", by=world.worker, now=NOON)
     for voice in (answered, confirmed, added):
         with pytest.raises(Refusal, match=voice.thread.number):
-            mistaken.void_mistaken_voice(number=voice.thread.number, by=SYSTEM, now=NOON)
+            voiding.void_mistaken_voice(number=voice.thread.number, by=SYSTEM, now=NOON)
     assert not Voice.objects.filter(state="mistake").exists()
 
 
 def test_only_who_records_there_takes_it_out(world: World) -> None:
     with pytest.raises(Http404):
-        mistaken.void_mistaken_voice(number=say(world).thread.number, by=world.stranger, now=NOON)
+        voiding.void_mistaken_voice(number=say(world).thread.number, by=world.stranger, now=NOON)
 
 
 def test_nothing_more_is_done_with_it(world: World) -> None:
     number = say(world).thread.number
-    mistaken.void_mistaken_voice(number=number, by=world.worker, now=NOON)
+    voiding.void_mistaken_voice(number=number, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="弄错"):
         intake.add_voice_supplement(number=number, words="还有", by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="弄错"):
@@ -95,7 +97,7 @@ def test_nothing_more_is_done_with_it(world: World) -> None:
 
 def test_its_pages_say_so(world: World) -> None:
     voice = say(world, with_slip=False, speaker=Speaker(name="王女士", phone="13800000000"))
-    mistaken.void_mistaken_voice(number=voice.thread.number, by=world.worker, now=NOON)
+    voiding.void_mistaken_voice(number=voice.thread.number, by=world.worker, now=NOON)
     assert "录入时弄错的" in Client().get(f"/t/{voice.thread.number}/").content.decode()
     page = signed_in("gh-worker", "worker", world.gh).get(f"/desk/voice/{voice.thread.number}/").content.decode()
     assert "录入有误" in page
@@ -104,7 +106,7 @@ def test_its_pages_say_so(world: World) -> None:
 
 def test_its_words_are_kept_a_month(world: World) -> None:
     voice = say(world, where="三幢门口")
-    mistaken.void_mistaken_voice(number=voice.thread.number, by=world.worker, now=NOON)
+    voiding.void_mistaken_voice(number=voice.thread.number, by=world.worker, now=NOON)
     assert "voice.mistakes" not in {name for name, gone in retention.delete_all_expired(now=later(days=30)) if gone}
     assert ("voice.mistakes", 1) in retention.delete_all_expired(now=later(days=31))
     voice.refresh_from_db()

@@ -10,7 +10,7 @@ from mulin.apps.voice import search
 from mulin.apps.voice.actions import intake, matters
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Matter, Voice
-from mulin.core.people import erasing
+from mulin.core.people import erasure
 from mulin.core.records import checks
 from mulin.core.records import search as search_index
 from mulin.core.records.models import Findable
@@ -86,7 +86,7 @@ def test_what_is_shredded_is_found_no_more(world: World) -> None:
     assert voices("狗叫") == [kept.pk]
     hers = say(world, "狗叫四", speaker=Speaker(person=world.wang))
     assert voices("狗叫") == [hers.pk, kept.pk]
-    erasing.erase_person(person=world.wang, by=world.worker, now=timezone.now())
+    erasure.erase_person(person=world.wang, by=world.worker, now=timezone.now())
     assert voices("狗叫") == [kept.pk]
     assert not wrong()
 

@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 
 import pytest
 
-from mulin.apps.voice.actions import answering, intake, judging, matters
+from mulin.apps.voice.actions import evaluations, intake, matters, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Commitment, Voice
 from mulin.core.people import personal_data
@@ -51,16 +51,16 @@ def settle(world: World, at: datetime) -> Voice:
         by=world.worker,
         now=at,
     )
-    answering.make_commitment(number=number, what="换灯", due=at.date() + timedelta(days=2), by=world.unit, now=at)
-    answering.deliver_commitment(
+    unit_actions.make_commitment(number=number, what="换灯", due=at.date() + timedelta(days=2), by=world.unit, now=at)
+    unit_actions.deliver_commitment(
         number=number,
         commitment=Commitment.objects.latest("pk").uuid,
         text="换了",
-        photos=[answering.Photo(photo())],
+        photos=[unit_actions.Photo(photo())],
         by=world.unit,
         now=at,
     )
-    judging.record_evaluation(
+    evaluations.record_evaluation(
         voice=number,
         heard=True,
         solved=True,

@@ -8,9 +8,9 @@ from datetime import timedelta
 import pytest
 from django.utils import timezone
 
-from mulin.apps.voice.actions import answering, matters
+from mulin.apps.voice.actions import matters, unit_actions
 from mulin.apps.voice.models import Matter
-from mulin.apps.voice.rules.relayed import RelayedAnswer
+from mulin.apps.voice.rules.relayed_answers import RelayedAnswer
 from mulin.core.access.models import Login
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
@@ -61,10 +61,10 @@ def test_the_form_asks_and_the_register_and_the_units_page_show_it(world: World)
 def test_nobody_said_it_tomorrow_and_the_unit_itself_is_not_asked(world: World) -> None:
     number = asked(world)
     with pytest.raises(Refusal, match="将来"):
-        answering.accept_matter(
+        unit_actions.accept_matter(
             number=number, by=world.worker, now=later(hours=2), told=RelayedAnswer("duty", later(hours=30))
         )
-    answering.accept_matter(
+    unit_actions.accept_matter(
         number=number, by=world.unit, now=later(hours=2), told=RelayedAnswer("duty", later(hours=1))
     )
     assert "relayed" not in json.loads(Entry.objects.get(verb="accepted").payload)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from django.utils import timezone
 
-from mulin.apps.voice.actions import answering, intake, whereabouts
+from mulin.apps.voice.actions import intake, location, unit_actions
 from mulin.apps.voice.models import Commitment, Matter
 from mulin.core.access.viewers import SLIPS
 from tests.browsers import signed_in
@@ -59,7 +59,7 @@ def test_the_public_location_is_prefilled_only_with_the_name_of_a_known_place() 
     worker = signed_in("gh-worker", "worker", world.gh)
     cases = [("我儿子关我的那间屋", ""), ("王桂芳家隔壁，二楼东头", ""), ("3幢楼下", "3 幢"), ("3-201", "3 幢")]
     for text, public in cases:
-        where = whereabouts.parse_problem_location(text, home=world.door)
+        where = location.parse_problem_location(text, home=world.door)
         slip = intake.record_voice(
             by=world.worker, now=later(), words="请来看看", channel="counter", place=world.door, where=where
         )
@@ -71,8 +71,8 @@ def test_the_public_location_is_prefilled_only_with_the_name_of_a_known_place() 
 def test_promise_and_result_stand_above_the_question(client) -> None:
     town, now = settle(), timezone.now()
     promise = Commitment.objects.get()
-    shown = [answering.Photo(photo())]
-    answering.deliver_commitment(
+    shown = [unit_actions.Photo(photo())]
+    unit_actions.deliver_commitment(
         number=town.first, commitment=promise.uuid, text="装了声控灯", photos=shown, by=town.world.unit, now=now
     )
     session = client.session

@@ -7,9 +7,9 @@ from datetime import date, timedelta
 import pytest
 from django.http import Http404
 
-from mulin.apps.voice.actions import answering, intake, joining, judging, matters, slips
-from mulin.apps.voice.actions.answering import Photo
+from mulin.apps.voice.actions import evaluations, intake, linking, matters, receipts, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
+from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.apps.voice.rules.matter import Phase
 from mulin.core.gate import Viewer
@@ -51,11 +51,11 @@ def opened(world: World, number: str, **more: object) -> Matter:
 
 def delivered(world: World, number: str, *, by: Viewer | None = None, start: float = 2) -> Matter:
     unit = by or world.unit
-    matter = answering.make_commitment(
+    matter = unit_actions.make_commitment(
         number=number, what="换灯", due=date(2026, 3, 5), by=unit, now=later(hours=start), key=f"p{start}"
     )
     commitment = Commitment.objects.filter(matter=matter).latest("pk")
-    return answering.deliver_commitment(
+    return unit_actions.deliver_commitment(
         number=number,
         commitment=commitment.uuid,
         text="换好了",
@@ -77,15 +77,15 @@ def test_an_old_resident_says_it_is_solved(world: World) -> None:
     slip = heard(world)
     number = slip.voice.thread.number
     assert number.startswith("GH-2026-000001-")
-    assert slips.is_receipt_secret_valid(slip.voice, slip.secret.lower().replace("-", " "))
+    assert receipts.is_receipt_secret_valid(slip.voice, slip.secret.lower().replace("-", " "))
     matter = opened(world, number)
     assert matter.thread.number == number
     assert matter.phase == Phase.ASKED
     assert matter.due_at == slip.voice.recorded_at.replace(hour=16, minute=0) + timedelta(days=7)  # midnight there
-    answering.accept_matter(number=number, by=world.unit, now=later(hours=2))
+    unit_actions.accept_matter(number=number, by=world.unit, now=later(hours=2))
     matter = delivered(world, number)
     assert (matter.phase, matter.outcome) == (Phase.DONE, "")
-    matter = judging.record_evaluation(
+    matter = evaluations.record_evaluation(
         voice=number, heard=True, solved=True, satisfied=5, how="slip", by=holder_of(slip), now=later(days=1)
     )
     assert (matter.phase, matter.outcome) == (Phase.CLOSED, "solved")
@@ -99,7 +99,7 @@ def test_not_solved_reopens_one_level_higher_up_to_a_meeting(world: World) -> No
     holders = []
     for level, unit in enumerate([world.unit, world.worker, world.clerk]):
         delivered(world, number, by=unit, start=2 + 30 * level)
-        matter = judging.record_evaluation(
+        matter = evaluations.record_evaluation(
             voice=number,
             heard=True,
             solved=False,
@@ -112,7 +112,9 @@ def test_not_solved_reopens_one_level_higher_up_to_a_meeting(world: World) -> No
         holders.append((matter.level, matter.holder.key, matter.phase))
     assert holders == [(1, "GH:committee", "open"), (2, "street:office", "open"), (3, "street:office", "meeting")]
     with pytest.raises(Refusal, match="不在办理中"):
-        answering.make_commitment(number=number, what="再来", due=date(2026, 3, 20), by=world.clerk, now=later(days=5))
+        unit_actions.make_commitment(
+            number=number, what="再来", due=date(2026, 3, 20), by=world.clerk, now=later(days=5)
+        )
     assert clean()
 
 
@@ -123,15 +125,15 @@ def test_only_those_who_spoke_judge(world: World) -> None:
     delivered(world, number)
     say = {"voice": number, "heard": True, "solved": True, "satisfied": 5, "now": later(days=1)}
     with pytest.raises(Refusal, match="当初记录的人"):
-        judging.record_evaluation(how="phone", by=world.worker, **say)
+        evaluations.record_evaluation(how="phone", by=world.worker, **say)
     with pytest.raises(Http404):
-        judging.record_evaluation(how="phone", by=world.stranger, **say)
+        evaluations.record_evaluation(how="phone", by=world.stranger, **say)
     with pytest.raises(Http404):
-        judging.record_evaluation(how="slip", by=world.colleague, **say)
+        evaluations.record_evaluation(how="slip", by=world.colleague, **say)
     unit_with_slip = Viewer(ref=world.unit.ref, groups=world.unit.groups, slips=frozenset({number}))
     with pytest.raises(Refusal, match="办这件事的单位"):
-        judging.record_evaluation(how="slip", by=unit_with_slip, **say)
-    assert judging.record_evaluation(how="phone", by=world.callback, **say).outcome == "solved"
+        evaluations.record_evaluation(how="slip", by=unit_with_slip, **say)
+    assert evaluations.record_evaluation(how="phone", by=world.callback, **say).outcome == "solved"
     assert Entry.objects.get(verb="judged").on_behalf_of == str(world.wang.uuid)
 
 
@@ -140,10 +142,10 @@ def test_silence_is_never_solved(world: World) -> None:
     number = slip.voice.thread.number
     opened(world, number)
     delivered(world, number)
-    assert judging.close_evaluation_windows(now=later(days=7)) == 0
-    assert judging.close_evaluation_windows(now=later(days=8)) == 1
+    assert evaluations.close_evaluation_windows(now=later(days=7)) == 0
+    assert evaluations.close_evaluation_windows(now=later(days=8)) == 1
     assert Matter.objects.get().outcome == "unjudged"
-    again = judging.reopen_closed_matter(voice=number, text="又不亮了", by=holder_of(slip), now=later(days=20))
+    again = evaluations.reopen_closed_matter(voice=number, text="又不亮了", by=holder_of(slip), now=later(days=20))
     assert (again.level, again.phase, again.outcome) == (1, "open", "")
     assert clean()
 
@@ -154,10 +156,10 @@ def test_many_voices_the_majority_decides_and_the_share_is_kept(world: World) ->
     number = slips_[0].voice.thread.number
     opened(world, number)
     for slip in slips_[1:]:
-        joining.link_voice_to_matter(voice=slip.voice.thread.number, matter=number, by=world.worker, now=later(hours=2))
+        linking.link_voice_to_matter(voice=slip.voice.thread.number, matter=number, by=world.worker, now=later(hours=2))
     delivered(world, number, start=3)
     for slip, solved in zip(slips_, [True, False, False], strict=True):
-        matter = judging.record_evaluation(
+        matter = evaluations.record_evaluation(
             voice=slip.voice.thread.number,
             heard=True,
             solved=solved,
@@ -174,7 +176,7 @@ def test_many_voices_the_majority_decides_and_the_share_is_kept(world: World) ->
 def test_declined_goes_to_the_office_the_same_moment(world: World) -> None:
     number = heard(world).voice.thread.number
     opened(world, number)
-    matter = answering.decline_matter(number=number, reason="灯杆归供电", by=world.unit, now=later(hours=3))
+    matter = unit_actions.decline_matter(number=number, reason="灯杆归供电", by=world.unit, now=later(hours=3))
     assert (matter.holder, matter.phase) == (world.office, "returned")
     with pytest.raises(Http404):
         matters.assign_matter_to_unit(number=number, unit=world.water, by=world.worker, now=later(hours=4))
@@ -185,12 +187,12 @@ def test_declined_goes_to_the_office_the_same_moment(world: World) -> None:
 def test_another_date_wants_somebody_elses_yes(world: World) -> None:
     number = heard(world).voice.thread.number
     opened(world, number)
-    answering.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=later(hours=2))
+    unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=later(hours=2))
     with pytest.raises(Refusal, match="本来说好的就是3月5日"):
-        answering.propose_commitment_date(
+        unit_actions.propose_commitment_date(
             number=number, due=date(2026, 3, 5), text="忙", by=world.unit, now=later(hours=3)
         )
-    answering.propose_commitment_date(
+    unit_actions.propose_commitment_date(
         number=number, due=date(2026, 3, 9), text="灯没到货", by=world.unit, now=later(hours=3)
     )
     matter = matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=later(hours=4))
@@ -202,21 +204,23 @@ def test_another_date_wants_somebody_elses_yes(world: World) -> None:
 def test_work_with_nothing_to_show_is_completed_without_a_photo(world: World) -> None:
     number = heard(world).voice.thread.number
     opened(world, number)
-    answering.make_commitment(number=number, what="劝阻噪音", due=date(2026, 3, 5), by=world.unit, now=later(hours=2))
+    unit_actions.make_commitment(
+        number=number, what="劝阻噪音", due=date(2026, 3, 5), by=world.unit, now=later(hours=2)
+    )
     done = {"commitment": Commitment.objects.get().uuid, "text": "已劝阻", "photos": [], "without_photo": True}
-    answering.deliver_commitment(number=number, by=world.unit, now=later(hours=3), **done)
+    unit_actions.deliver_commitment(number=number, by=world.unit, now=later(hours=3), **done)
     assert Commitment.objects.get().delivered_at == later(hours=3)
 
 
 def test_proof_is_wanted_and_a_broken_photo_leaves_nothing(world: World) -> None:
     number = heard(world).voice.thread.number
     opened(world, number)
-    answering.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=later(hours=2))
+    unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=later(hours=2))
     commitment = Commitment.objects.get().uuid
     before = Entry.objects.count()
     for photos in ([], [Photo(b"GIF89a not a photo")]):
         with pytest.raises((Refusal, ValueError)):
-            answering.deliver_commitment(
+            unit_actions.deliver_commitment(
                 number=number, commitment=commitment, text="好了", photos=photos, by=world.unit, now=later(hours=3)
             )
     assert Entry.objects.count() == before
@@ -235,12 +239,12 @@ def test_merging_keeps_every_slip_and_can_be_undone(world: World) -> None:
     a, b = old.voice.thread.number, young.voice.thread.number
     opened(world, a)
     opened(world, b, now=later(days=2, hours=1))
-    matter = joining.merge_matters(number=a, into=b, by=world.worker, now=later(days=3), reason="同一盏灯")
+    matter = linking.merge_matters(number=a, into=b, by=world.worker, now=later(days=3), reason="同一盏灯")
     assert matter.thread.number == b
     assert matter.clock_start == NOON  # the oldest voice governs
     assert matter.voice_count == 2
     assert clean()
-    back = joining.unmerge_matter(number=a, by=world.worker, now=later(days=4), reason="其实是两盏")
+    back = linking.unmerge_matter(number=a, by=world.worker, now=later(days=4), reason="其实是两盏")
     assert (back.phase, back.voice_count) == ("asked", 1), "it stands where it stood"
     assert Matter.objects.get(thread__number=b).voice_count == 1
     assert clean()
@@ -250,10 +254,10 @@ def test_a_voice_whose_matter_was_merged_leaves_only_with_the_whole_matter(world
     first, second = heard(world).voice.thread.number, heard(world).voice.thread.number
     opened(world, first)
     opened(world, second)
-    joining.merge_matters(number=second, into=first, by=world.worker, now=later(hours=2), reason="同一盏灯")
+    linking.merge_matters(number=second, into=first, by=world.worker, now=later(hours=2), reason="同一盏灯")
     with pytest.raises(Refusal, match="取消合并"):
-        joining.unlink_voice_from_matter(voice=second, matter=first, by=world.worker, now=later(hours=3), reason="不是")
-    joining.unmerge_matter(number=second, by=world.worker, now=later(hours=3), reason="两盏灯")
+        linking.unlink_voice_from_matter(voice=second, matter=first, by=world.worker, now=later(hours=3), reason="不是")
+    linking.unmerge_matter(number=second, by=world.worker, now=later(hours=3), reason="两盏灯")
     assert Matter.objects.get(thread__number=second).voice_count == 1
 
 

@@ -11,7 +11,7 @@ import pytest
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.voice.actions import answering, intake, judging, matters
+from mulin.apps.voice.actions import evaluations, intake, matters, unit_actions
 from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.core.groups.models import Group
 from mulin.core.records.days import start_of_day, to_local_date
@@ -32,8 +32,8 @@ def open_matter(world: World, title: str, at: datetime, unit: Group | None = Non
 
 
 def deliver(world: World, number: str, what: str, at: datetime) -> None:
-    promise, proof = Commitment.objects.get(what=what), [answering.Photo(photo())]
-    answering.deliver_commitment(
+    promise, proof = Commitment.objects.get(what=what), [unit_actions.Photo(photo())]
+    unit_actions.deliver_commitment(
         number=number, commitment=promise.uuid, text="好了", photos=proof, by=world.unit, now=at
     )
 
@@ -50,11 +50,11 @@ def test_each_filter_keeps_exactly_its_rows(world: World) -> None:
     Voice.objects.filter(thread__number=hotline).update(ticket="12345-7")
     solved = open_matter(world, "c", NOON, world.property)
     for what in ("换灯", "修门"):
-        answering.make_commitment(number=solved, what=what, due=date(2026, 3, 5), by=world.unit, now=NOON)
+        unit_actions.make_commitment(number=solved, what=what, due=date(2026, 3, 5), by=world.unit, now=NOON)
     deliver(world, solved, "换灯", later(days=1))
     deliver(world, solved, "修门", later(days=4))
     said = {"heard": True, "solved": True, "satisfied": 5, "how": "phone"}
-    judging.record_evaluation(voice=solved, by=world.callback, now=later(days=5), **said)  # type: ignore[arg-type]
+    evaluations.record_evaluation(voice=solved, by=world.callback, now=later(days=5), **said)  # type: ignore[arg-type]
     open_matter(world, "d", timezone.now(), place=world.yx, by=world.stranger)
     office = signed_in("office-1", "office", world.street)
     expected = {

@@ -8,7 +8,7 @@ import pytest
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.voice.actions import answering, intake, judging, matters
+from mulin.apps.voice.actions import evaluations, intake, matters, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Voice
 from tests.apps.voice.test_matter_list import deliver, open_matter
@@ -39,12 +39,12 @@ def test_the_filled_button_follows_whose_turn_it_is(world: World) -> None:
     assert read_buttons() == ("签收", "签收")
     assert unit.post(f"/unit/matter/{number}/?do=accept").status_code == 302
     assert read_buttons() == ("承诺时限", "承诺时限")
-    answering.make_commitment(
+    unit_actions.make_commitment(
         number=number, what="换灯", due=today + timedelta(days=1), by=world.unit, now=timezone.now()
     )
     assert read_buttons() == ("办结", "办结")
     later = today + timedelta(days=3)
-    answering.propose_commitment_date(number=number, due=later, text="灯还没到", by=world.unit, now=timezone.now())
+    unit_actions.propose_commitment_date(number=number, due=later, text="灯还没到", by=world.unit, now=timezone.now())
     assert read_buttons() == ("审核延期", "办结")
     assert "灯还没到" in colleague.get(f"{desk}?do=agree").text
     deliver(world, number, "换灯", timezone.now())
@@ -57,15 +57,15 @@ def test_the_filled_button_follows_whose_turn_it_is(world: World) -> None:
     steps = colleague.get(desk).context["steps"]
     assert [(step.name, step.state) for step in steps[-2:]] == [("办结", "done"), ("解决", "now")]
     said = {"heard": True, "solved": True, "satisfied": 5, "how": "phone"}
-    judging.record_evaluation(voice=number, by=world.callback, now=timezone.now(), **said)  # type: ignore[arg-type]
+    evaluations.record_evaluation(voice=number, by=world.callback, now=timezone.now(), **said)  # type: ignore[arg-type]
     assert colleague.get(desk).context["steps"][-1].state == "done"
 
 
 def test_silence_does_not_tick_the_last_step(world: World) -> None:
     number = open_matter(world, "灯", NOON, world.property)
-    answering.make_commitment(number=number, what="换灯", due=NOON.date(), by=world.unit, now=NOON)
+    unit_actions.make_commitment(number=number, what="换灯", due=NOON.date(), by=world.unit, now=NOON)
     deliver(world, number, "换灯", NOON)
-    judging.close_evaluation_windows(now=NOON + timedelta(days=30))
+    evaluations.close_evaluation_windows(now=NOON + timedelta(days=30))
     page = signed_in("gh-worker", "worker", world.gh).get(f"/desk/matter/{number}/")
     assert page.context["steps"][-1][::2] == ("未评价", "todo")
     assert "tag--solved" not in page.text

@@ -6,7 +6,7 @@ from datetime import timedelta
 
 from mulin.apps.voice import news
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.core.news import NewsPeriod, Story
+from mulin.core.publications.news import NewsPeriod, Story
 from tests.apps.reports.briefs import PRIVATE, QUOTED, a_matter, delivered, two_matters
 from tests.world import NOON, World, later
 

@@ -10,10 +10,10 @@ from django.http import Http404
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.voice.actions import answering, intake, joining, judging, slips, speakers
-from mulin.apps.voice.actions.answering import Photo
+from mulin.apps.voice.actions import evaluations, intake, linking, receipts, speakers, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.apps.voice.actions.slips import Receipt
+from mulin.apps.voice.actions.receipts import Receipt
+from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.apps.voice.models import Commitment, Matter, Round, Voice
 from mulin.apps.voice.queries import voices
 from mulin.core.access.models import Login
@@ -41,7 +41,7 @@ def by_card(person: Person) -> Viewer:
 
 
 def say(number: str, *, solved: bool = True, by: Viewer | None = None, how: str = "slip", hours: float = 30) -> Matter:
-    return judging.record_evaluation(
+    return evaluations.record_evaluation(
         voice=number, heard=True, solved=solved, satisfied=4, how=how, by=by or slip_of(number), now=later(hours=hours)
     )
 
@@ -51,7 +51,7 @@ def matter_of(world: World, speakers_: list[Speaker], *, done: bool = True) -> l
     numbers = [heard(world, f"第{n}次说", speaker=one).voice.thread.number for n, one in enumerate(speakers_)]
     opened(world, numbers[0])
     for number in numbers[1:]:
-        joining.link_voice_to_matter(voice=number, matter=numbers[0], by=world.worker, now=later(hours=1))
+        linking.link_voice_to_matter(voice=number, matter=numbers[0], by=world.worker, now=later(hours=1))
     if done:
         delivered(world, numbers[0])
     return numbers
@@ -155,7 +155,7 @@ def test_whoever_has_a_part_in_it_takes_no_judgement_away_by_withdrawing(world: 
 
 def joined_by_phone(world: World, number: str, **speaker: str) -> Receipt:
     """我也是 on a telephone nobody knows."""
-    return joining.record_voice_about_matter(
+    return linking.record_voice_about_matter(
         about=number,
         record=lambda: heard(world, "我这里也一样", by=NOBODY, channel="web", speaker=Speaker(**speaker)),
         by=NOBODY,
@@ -175,7 +175,7 @@ def test_joins_that_nobody_checked_follow_and_do_not_outvote_her_who_spoke(world
     say(first, solved=False)
     assert the_matter().round == 2
     with pytest.raises(Refusal):
-        judging.reopen_closed_matter(voice=joins[0], text="又坏了", by=slip_of(joins[0]), now=later(hours=40))
+        evaluations.reopen_closed_matter(voice=joins[0], text="又坏了", by=slip_of(joins[0]), now=later(hours=40))
     assert clean()
 
 
@@ -187,7 +187,7 @@ def test_a_follower_becomes_known_by_card_at_the_counter_and_by_a_call(world: Wo
     hers = Viewer(ref="login:card", person=str(world.li.uuid), slips=frozenset({card}))
     speakers.promote_follower_to_evaluator(number=card, by=hers, now=later(hours=3))
     assert Voice.objects.get(thread__number=card).speaker == world.li
-    slips.issue_receipts_for_printing(numbers=[counter], by=world.worker, now=later(hours=3), key="k", reason="补发")
+    receipts.issue_receipts_for_printing(numbers=[counter], by=world.worker, now=later(hours=3), key="k", reason="补发")
     assert (the_matter().speaker_count, the_matter().follower_count) == (3, 2)
     delivered(world, first)
     say(called, how="phone", by=world.callback)
@@ -203,7 +203,7 @@ def test_with_her_card_a_join_is_hers_and_counts_with_what_she_said(world: World
     (first,) = matter_of(world, [Speaker(person=world.wang)], done=False)
     for person in (world.wang, world.li):
         viewer = by_card(person)
-        joining.record_voice_about_matter(
+        linking.record_voice_about_matter(
             about=first,
             record=lambda viewer=viewer, person=person: heard(
                 world, "又说一次", by=viewer, channel="web", speaker=Speaker(person=person)
@@ -226,7 +226,7 @@ def test_staff_of_the_unit_never_judge_as_residents_neither(world: World) -> Non
     facts = "".join(Entry.objects.filter(thread=the_matter().thread).values_list("payload", flat=True))
     assert str(world.li.uuid) not in facts, "the register does not say that one of them complained"
     say(numbers[1], solved=True)
-    judging.close_evaluation_windows(now=later(days=20))
+    evaluations.close_evaluation_windows(now=later(days=20))
     assert (the_matter().outcome, the_matter().judged_count) == ("solved", 1)
     assert clean()
 
@@ -255,7 +255,7 @@ def test_a_verdict_stays_as_it_was_said(world: World) -> None:
     merge_people(keep=world.wang, other=world.li, by=world.worker, now=later(hours=40))
     intake.withdraw_voice(number=numbers[0], by=slip_of(numbers[0]), now=later(hours=41))
     assert (the_matter().outcome, the_matter().judged_yes, the_matter().speaker_count) == ("solved", 2, 2)
-    judging.reopen_closed_matter(voice=numbers[1], text="又坏了", by=slip_of(numbers[1]), now=later(hours=42))
+    evaluations.reopen_closed_matter(voice=numbers[1], text="又坏了", by=slip_of(numbers[1]), now=later(hours=42))
     assert the_matter().speaker_count == 1, "the next round counts who is left now"
     assert clean()
 
@@ -265,15 +265,15 @@ def test_followers_and_speakers_stay_what_they_are_when_matters_merge_and_split(
     follows = joined_by_phone(world, first).voice.thread.number
     other = heard(world, "另一盏灯", speaker=Speaker(person=world.wang)).voice.thread.number
     opened(world, other)
-    joining.merge_matters(number=first, into=other, by=world.worker, now=later(hours=3), reason="同一盏")
+    linking.merge_matters(number=first, into=other, by=world.worker, now=later(hours=3), reason="同一盏")
     home = Matter.objects.get(thread__number=other)
     assert (home.speaker_count, home.follower_count, home.voice_count) == (1, 1, 4)
     speakers.promote_follower_to_evaluator(number=follows, by=world.worker, now=later(hours=4))
-    joining.unmerge_matter(number=first, by=world.worker, now=later(hours=5), reason="两盏")
+    linking.unmerge_matter(number=first, by=world.worker, now=later(hours=5), reason="两盏")
     back = Matter.objects.get(thread__number=first)
     assert (back.speaker_count, back.follower_count) == (2, 0)
     late = joined_by_phone(world, first).voice.thread.number
-    new = joining.split_matter(
+    new = linking.split_matter(
         number=first, voices=[again, late], title="门", description="门坏了", category="property", klass="ordinary",
         reason="说的是门", by=world.worker, now=later(hours=6),
     )  # fmt: skip
@@ -291,8 +291,10 @@ def test_a_member_of_the_staff_is_found_by_her_name_and_number_too(world: World)
 def test_what_the_page_thanks_her_for_is_her_own_answer(world: World) -> None:
     now = timezone.now()
     numbers = matter_of(world, [Speaker(), Speaker()], done=False)
-    promised = answering.make_commitment(number=numbers[0], what="换灯", due=to_local_date(now), by=world.unit, now=now)
-    answering.deliver_commitment(
+    promised = unit_actions.make_commitment(
+        number=numbers[0], what="换灯", due=to_local_date(now), by=world.unit, now=now
+    )
+    unit_actions.deliver_commitment(
         number=numbers[0],
         commitment=Commitment.objects.get(matter=promised).uuid,
         text="换好了",

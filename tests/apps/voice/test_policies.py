@@ -11,7 +11,7 @@ from mulin.apps.voice.models import (
     Voice,
     VoiceLink,
 )
-from mulin.apps.voice.queries import petitions, ringing, voices
+from mulin.apps.voice.queries import call_list, petitions, voices
 from mulin.core.records.models import Thread
 from tests.access.tables import access_table
 from tests.access.town import HOUR, NOW, SLIP
@@ -90,8 +90,8 @@ def test_voice(town):
         judged with the worker today        worker
         any other                           NOBODY
     """,
-    to_ring=lambda viewer: ringing.list_speakers_to_call(viewer, now=NOW),
-    judged_today=lambda viewer: [row.voice for row in ringing.list_evaluations_recorded_today(viewer, now=NOW)],
+    to_ring=lambda viewer: call_list.list_speakers_to_call(viewer, now=NOW),
+    judged_today=lambda viewer: [row.voice for row in call_list.list_evaluations_recorded_today(viewer, now=NOW)],
 )
 def test_the_caller_sees_only_whom_she_has_to_ring(town):
     def link(phase, speaker=None, **more):

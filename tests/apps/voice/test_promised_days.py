@@ -9,13 +9,13 @@ from uuid import UUID
 import pytest
 from django.test import Client
 
-from mulin.apps.voice.actions import answering, clocks, intake, joining, matters
-from mulin.apps.voice.actions.answering import Photo
+from mulin.apps.voice.actions import deadlines, intake, linking, matters, unit_actions
+from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.apps.voice.desk.matter_columns import build_matter_columns
 from mulin.apps.voice.models import Commitment, Matter
 from mulin.apps.voice.queries.matters import build_state_condition
 from mulin.apps.voice.queries.unit import count_unit_matters, list_unit_matters
-from mulin.apps.voice.rules.clock import to_deadline_day
+from mulin.apps.voice.rules.deadlines import to_deadline_day
 from mulin.apps.voice.rules.matter import fold_matter_entries
 from mulin.core.events import ResolutionInForce, publish_event
 from mulin.core.records import checks
@@ -66,12 +66,12 @@ def two(world: World, number: str) -> str:
 
 
 def promise(world: World, number: str, what: str, days: int, at: datetime = NOON) -> Matter:
-    return answering.make_commitment(number=number, what=what, due=on(days), by=world.unit, now=at)
+    return unit_actions.make_commitment(number=number, what=what, due=on(days), by=world.unit, now=at)
 
 
 def ask(world: World, number: str, days: int, at: datetime = NOON, what: str = "") -> Matter:
     which = Commitment.objects.get(what=what).uuid if what else None
-    return answering.propose_commitment_date(
+    return unit_actions.propose_commitment_date(
         number=number, due=on(days), text="砖没有到", by=world.unit, now=at, commitment=which
     )
 
@@ -98,9 +98,9 @@ def test_a_later_day_for_one_promise_moves_no_other(world: World, two: str) -> N
 def test_the_nearest_unkept_promise_is_the_clock(world: World, two: str) -> None:
     assert to_deadline_day(Matter.objects.get().due_at) == on(1)
     assert is_late(two, later(days=2))
-    assert clocks.escalate_overdue_matters(now=later(days=3)) == 1
+    assert deadlines.escalate_overdue_matters(now=later(days=3)) == 1
     fence = Commitment.objects.get(what=FENCE).uuid
-    answering.deliver_commitment(
+    unit_actions.deliver_commitment(
         number=two, commitment=fence, text="围好了", photos=[PHOTO], by=world.unit, now=later(days=3)
     )
     assert not is_late(two, later(days=3))
@@ -144,7 +144,7 @@ def test_further_ahead_than_the_class_allows_counts_only_when_agreed(world: Worl
 
 def test_a_milestone_that_was_missed_is_late_until_the_next_is_agreed_to(world: World, number: str) -> None:
     def plan(text: str, days: int, at: datetime) -> None:
-        answering.set_next_milestone(number=number, text=text, due=on(days), by=world.unit, now=at)
+        unit_actions.set_next_milestone(number=number, text=text, due=on(days), by=world.unit, now=at)
 
     plan("定方案", 10, NOON)
     plan("招标", 20, later(days=9))
@@ -161,7 +161,7 @@ def test_a_milestone_that_was_missed_is_late_until_the_next_is_agreed_to(world: 
 
 
 def test_a_milestone_in_three_years_does_not_stop_the_clock(world: World, number: str) -> None:
-    answering.set_next_milestone(number=number, text="等规划", due=on(900), by=world.unit, now=NOON)
+    unit_actions.set_next_milestone(number=number, text="等规划", due=on(900), by=world.unit, now=NOON)
     assert is_late(number, later(days=61))
     agree(world, number, later(days=61))
     assert to_deadline_day(Matter.objects.get().due_at) == on(900)
@@ -169,13 +169,13 @@ def test_a_milestone_in_three_years_does_not_stop_the_clock(world: World, number
 
 
 def test_a_pause_moves_every_open_promise_and_its_early_end_moves_them_back(world: World, two: str) -> None:
-    clocks.pause_matter_clock(number=two, reason="season", until=on(9), text="", by=world.worker, now=NOON)
+    deadlines.pause_matter_clock(number=two, reason="season", until=on(9), text="", by=world.worker, now=NOON)
     assert due() == {FENCE: on(11), BED: on(50)}
     fence = Commitment.objects.get(what=FENCE).uuid
-    answering.deliver_commitment(
+    unit_actions.deliver_commitment(
         number=two, commitment=fence, text="围好了", photos=[PHOTO], by=world.unit, now=later(days=1)
     )
-    clocks.resume_matter_clock(number=two, by=world.worker, now=later(days=5))
+    deadlines.resume_matter_clock(number=two, by=world.worker, now=later(days=5))
     assert due()[BED] == on(45)
     assert to_deadline_day(Matter.objects.get().due_at) == on(45)
     assert not list(checks.run_integrity_checks())
@@ -185,10 +185,10 @@ def test_another_units_promise_is_not_moved(world: World, two: str) -> None:
     duty = "7b0e51f6-37a5-4d3c-8e0d-2f5a4c8b7a10"
     publish_event(ResolutionInForce("R", duty, two, str(world.water.uuid), "接水管", on(70), world.clerk.ref, NOON))
     with pytest.raises(Refusal, match="自来水营业所承诺的"):
-        answering.propose_commitment_date(
+        unit_actions.propose_commitment_date(
             number=two, due=on(80), text="忙", by=world.unit, now=NOON, commitment=UUID(duty)
         )
-    answering.propose_commitment_date(number=two, due=on(80), text="缺管子", by=world.water_unit, now=NOON)
+    unit_actions.propose_commitment_date(number=two, due=on(80), text="缺管子", by=world.water_unit, now=NOON)
     agree(world, two, which=UUID(duty))
     assert due() == {FENCE: on(1), BED: on(40), "接水管": on(80)}
 
@@ -209,7 +209,7 @@ def test_a_unit_is_late_by_what_it_promised_itself(world: World, two: str) -> No
 )
 def test_yesterday_and_2099_are_refused_with_what_to_write(world: World, number: str, day: date, said: str) -> None:
     with pytest.raises(Refusal, match=said):
-        answering.make_commitment(number=number, what="换灯", due=day, by=world.unit, now=NOON)
+        unit_actions.make_commitment(number=number, what="换灯", due=day, by=world.unit, now=NOON)
     assert not Commitment.objects.exists()
 
 
@@ -217,15 +217,15 @@ def test_everybody_reads_both_days_with_their_years(world: World, monkeypatch: p
     start = datetime(2026, 12, 10, 4, tzinfo=UTC)
     number = opened_at(world, start)
     monkeypatch.setattr("django.utils.timezone.now", lambda: start + timedelta(days=5))
-    answering.make_commitment(number=number, what="换灯", due=date(2026, 12, 12), by=world.unit, now=start)
-    answering.propose_commitment_date(
+    unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 12, 12), by=world.unit, now=start)
+    unit_actions.propose_commitment_date(
         number=number, due=date(2027, 1, 20), text="没货", by=world.unit, now=start + timedelta(days=4)
     )
     both, worker = "答应 12月12日，现在 2027年1月20日", signed_in("gh-worker", "worker", world.gh)
     unit, anybody, speaker = signed_in("unit-gh-property", None, world.gh), Client(), Client()
     slip = intake.record_voice(by=world.worker, now=start, words="灯还是不亮", channel="counter", place=world.door)
     hers = slip.voice.thread.number
-    joining.link_voice_to_matter(voice=hers, matter=number, by=world.worker, now=start)
+    linking.link_voice_to_matter(voice=hers, matter=number, by=world.worker, now=start)
     assert speaker.post("/slip/", {"number": hers, "secret": slip.secret}).status_code == 302
     pages = [
         (anybody, f"/t/{number}/"),
@@ -263,13 +263,13 @@ def test_a_promise_of_an_earlier_version_is_late_from_its_own_day(
     world: World, number: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     with monkeypatch.context() as earlier:
-        earlier.setattr("mulin.apps.voice.actions.promising.NEAREST", {})
+        earlier.setattr("mulin.apps.voice.actions.commitments.NEAREST", {})
         promise(world, number, FENCE, 1)
         promise(world, number, BED, 40)
     assert to_deadline_day(Matter.objects.get().due_at) == on(40)
-    clocks.escalate_overdue_matters(now=later(days=1))
+    deadlines.escalate_overdue_matters(now=later(days=1))
     assert not is_late(number, later(days=1))
-    assert clocks.escalate_overdue_matters(now=later(days=4)) == 1
+    assert deadlines.escalate_overdue_matters(now=later(days=4)) == 1
     assert to_deadline_day(Matter.objects.get().due_at) == on(1)
     assert not list(checks.run_integrity_checks())
 
@@ -299,8 +299,8 @@ def test_entries_of_earlier_versions_mean_what_they_meant() -> None:
 
 
 def test_one_step_after_another_does_not_put_the_result_off_for_ever(world: World, number: str) -> None:
-    answering.set_next_milestone(number=number, text="定方案", due=on(50), by=world.unit, now=NOON)
-    matter = answering.set_next_milestone(number=number, text="招标", due=on(99), by=world.unit, now=later(days=49))
+    unit_actions.set_next_milestone(number=number, text="定方案", due=on(50), by=world.unit, now=NOON)
+    matter = unit_actions.set_next_milestone(number=number, text="招标", due=on(99), by=world.unit, now=later(days=49))
     assert (to_deadline_day(matter.due_at), matter.proposal) == (on(60), on(99))
     promise(world, number, FENCE, 59, later(days=55))
     promise(world, number, BED, 110, later(days=58))
@@ -309,8 +309,10 @@ def test_one_step_after_another_does_not_put_the_result_off_for_ever(world: Worl
 
 
 def test_the_same_in_other_punctuation_is_a_later_day(world: World, number: str) -> None:
-    answering.set_next_milestone(number=number, text="定方案", due=on(10), by=world.unit, now=NOON)
-    matter = answering.set_next_milestone(number=number, text="定方案。", due=on(20), by=world.unit, now=later(days=9))
+    unit_actions.set_next_milestone(number=number, text="定方案", due=on(10), by=world.unit, now=NOON)
+    matter = unit_actions.set_next_milestone(
+        number=number, text="定方案。", due=on(20), by=world.unit, now=later(days=9)
+    )
     assert (to_deadline_day(matter.due_at), matter.proposal) == (on(10), on(20))
     promise(world, number, BED, 12, later(days=9))
     promise(world, number, f"{BED}！", 30, later(days=11))
@@ -320,12 +322,12 @@ def test_the_same_in_other_punctuation_is_a_later_day(world: World, number: str)
 def test_a_worker_who_is_of_the_unit_does_not_stop_its_clock(world: World, two: str) -> None:
     both = replace(world.worker, groups=world.unit.groups)
     with pytest.raises(Refusal, match="不能自己挂起"):
-        clocks.pause_matter_clock(number=two, reason="season", until=on(9), text="", by=both, now=NOON)
+        deadlines.pause_matter_clock(number=two, reason="season", until=on(9), text="", by=both, now=NOON)
 
 
 def test_a_merge_neither_hides_a_missed_day_nor_puts_one_off(world: World, two: str) -> None:
     def merge(away: str, home: str) -> Matter:
-        return joining.merge_matters(number=away, into=home, by=world.worker, now=later(days=5), reason="同一件")
+        return linking.merge_matters(number=away, into=home, by=world.worker, now=later(days=5), reason="同一件")
 
     fresh, promised = opened_at(world, later(days=4)), opened_at(world, later(days=4))
     promise(world, promised, "换长凳", 20, later(days=4))

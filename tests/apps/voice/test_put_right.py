@@ -8,9 +8,9 @@ import pytest
 from django.http import Http404
 from django.utils import timezone
 
-from mulin.apps.voice.actions import attributing, intake, judging
+from mulin.apps.voice.actions import evaluations, intake, speaker_corrections
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.apps.voice.actions.whereabouts import parse_problem_location
+from mulin.apps.voice.actions.location import parse_problem_location
 from mulin.apps.voice.models import Evaluation, Matter, Voice
 from mulin.apps.voice.queries.voices import list_voices_awaiting_evaluation
 from mulin.core import gate
@@ -34,7 +34,7 @@ def namesake(world: World) -> Person:
 
 def put(world: World, number: str, person: Person, hours: float = 31, by: Viewer | None = None, **more: bool) -> Voice:
     how = {"by": by or world.worker, "now": later(hours=hours)}
-    return attributing.reassign_voice_speaker(number=number, person=person, **how, **more)
+    return speaker_corrections.reassign_voice_speaker(number=number, person=person, **how, **more)
 
 
 def test_card_slip_and_messages_follow_and_the_register_has_both_references(world: World) -> None:
@@ -52,7 +52,7 @@ def test_card_slip_and_messages_follow_and_the_register_has_both_references(worl
     with pytest.raises(Refusal, match="就是这一位"):
         put(world, number, wang, hours=5)
     with pytest.raises(Http404):
-        attributing.reassign_voice_speaker(number=number, person=other, by=world.stranger, now=later(hours=5))
+        speaker_corrections.reassign_voice_speaker(number=number, person=other, by=world.stranger, now=later(hours=5))
     assert clean()
 
 
@@ -100,22 +100,22 @@ def test_two_who_turn_out_to_be_one_have_one_say(world: World) -> None:
 
 def test_a_verdict_by_telephone_from_the_wrong_person_is_taken_out(world: World) -> None:
     first, _second = matter_of(world, [Speaker(person=world.wang), Speaker(person=world.li)])
-    judging.record_evaluation(voice=first, heard=True, solved=False, satisfied=1, how="phone", comment="孙子说的不算",
+    evaluations.record_evaluation(voice=first, heard=True, solved=False, satisfied=1, how="phone", comment="孙子说的不算",
                   by=world.callback, now=later(hours=30))  # fmt: skip
     with pytest.raises(Refusal, match="办事的单位"):
-        attributing.remove_misattributed_evaluation(
+        speaker_corrections.remove_misattributed_evaluation(
             number=first,
             by=Viewer(ref="x", groups=world.unit.groups, grants=world.callback.grants),
             now=later(hours=31),
         )
     with pytest.raises(Refusal, match="不是您记的"):
-        attributing.remove_misattributed_evaluation(number=first, by=world.colleague, now=later(hours=31))
-    attributing.remove_misattributed_evaluation(number=first, by=world.callback, now=later(hours=31))
+        speaker_corrections.remove_misattributed_evaluation(number=first, by=world.colleague, now=later(hours=31))
+    speaker_corrections.remove_misattributed_evaluation(number=first, by=world.callback, now=later(hours=31))
     assert (Matter.objects.get().judged_count, Evaluation.objects.count()) == (0, 0)
     assert first in [row.thread.number for row in list_voices_awaiting_evaluation(world.callback)]
     say(first, solved=True, by=slip_of(first), hours=32)
     with pytest.raises(Refusal):  # hers, by her slip: nobody takes that out
-        attributing.remove_misattributed_evaluation(number=first, by=world.callback, now=later(hours=33))
+        speaker_corrections.remove_misattributed_evaluation(number=first, by=world.callback, now=later(hours=33))
     assert clean()
 
 

@@ -18,15 +18,24 @@ import pytest
 from django.db.models import QuerySet
 from django.http import Http404
 
-from mulin.apps.voice.actions import answering, attributing, clocks, intake, joining, judging, matters, speakers
-from mulin.apps.voice.actions.answering import Photo
+from mulin.apps.voice.actions import (
+    deadlines,
+    evaluations,
+    intake,
+    linking,
+    matters,
+    speaker_corrections,
+    speakers,
+    unit_actions,
+)
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.apps.voice.actions.slips import Receipt
+from mulin.apps.voice.actions.receipts import Receipt
+from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.apps.voice.models import Commitment, Evaluation, Matter, Voice, VoiceLink
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.meetings.models import Meeting
-from mulin.core.people.actions import merging, moving
+from mulin.core.people.actions import merging, moves
 from mulin.core.people.models import Person
 from mulin.core.records import checks
 from mulin.core.records.days import to_local_date
@@ -101,7 +110,7 @@ class Street:
                 by=by, now=self.now, words="我也是", channel="web", place=self.world.door, speaker=speaker
             )
 
-        joining.record_voice_about_matter(about=self.number(), record=record, by=by, now=self.now)
+        linking.record_voice_about_matter(about=self.number(), record=record, by=by, now=self.now)
 
     def do_recognise(self) -> None:
         """Somebody who only followed comes in with her card, or to the counter."""
@@ -117,17 +126,17 @@ class Street:
         person, worker = self.person(), self.world.worker
         what = self.dice.randrange(6)
         if what == 5:
-            attributing.reassign_voice_speaker(
+            speaker_corrections.reassign_voice_speaker(
                 number=self.voice(), person=person, by=self.world.colleague, now=self.now
             )
         elif what == 0:
-            moving.move_person(
+            moves.move_person(
                 person=person, to=self.dice.choice([self.world.door, self.world.gh]), by=worker, now=self.now
             )
         elif what == 1:
-            moving.record_departure(person=person, by=worker, now=self.now)
+            moves.record_departure(person=person, by=worker, now=self.now)
         elif what == 2:
-            moving.undo_departure(person=person, by=worker, now=self.now)
+            moves.undo_departure(person=person, by=worker, now=self.now)
         elif what == 3:
             merging.merge_people(keep=person, other=self.person(), by=worker, now=self.now)
         elif merge := merging.find_undoable_merge(person):
@@ -149,7 +158,7 @@ class Street:
         )
 
     def do_link(self) -> None:
-        joining.link_voice_to_matter(voice=self.voice(), matter=self.number(), by=self.who(), now=self.now)
+        linking.link_voice_to_matter(voice=self.voice(), matter=self.number(), by=self.who(), now=self.now)
 
     def one(self, rows: QuerySet[Any]) -> Any:
         found = list(rows.order_by("-pk")[:10])
@@ -159,37 +168,37 @@ class Street:
         link = self.one(VoiceLink.objects.filter(undone_at__isnull=True, matter__voice_count__gt=1))
         if link is not None:
             voice, matter = link.voice.thread.number, link.matter.thread.number
-            joining.unlink_voice_from_matter(voice=voice, matter=matter, by=self.who(), now=self.now, reason="不是")
+            linking.unlink_voice_from_matter(voice=voice, matter=matter, by=self.who(), now=self.now, reason="不是")
 
     def do_merge(self) -> None:
-        joining.merge_matters(number=self.number(), into=self.number(), by=self.who(), now=self.now, reason="同一件")
+        linking.merge_matters(number=self.number(), into=self.number(), by=self.who(), now=self.now, reason="同一件")
 
     def do_unmerge(self) -> None:
         merged = self.one(Matter.objects.filter(phase="merged"))
         number = merged.thread.number if merged else self.number()
-        joining.unmerge_matter(number=number, by=self.world.worker, now=self.now, reason="两件")
+        linking.unmerge_matter(number=number, by=self.world.worker, now=self.now, reason="两件")
 
     def do_ask(self) -> None:
         unit = self.dice.choice(list(Group.objects.all()))
         matters.assign_matter_to_unit(number=self.number(), unit=unit, by=self.who(), now=self.now)
 
     def do_accept(self) -> None:
-        answering.accept_matter(number=self.number(), by=self.who(), now=self.now)
+        unit_actions.accept_matter(number=self.number(), by=self.who(), now=self.now)
 
     def do_decline(self) -> None:
-        answering.decline_matter(number=self.number(), reason="不归", by=self.who(), now=self.now)
+        unit_actions.decline_matter(number=self.number(), reason="不归", by=self.who(), now=self.now)
 
     def do_promise(self) -> None:
         due = to_local_date(self.now) + timedelta(days=self.dice.choice([-1, 0, 1, 3, 8, 8, 40, 200]))
         what = self.dice.choice(["换灯", "补砖", "办"])  # the same words again: another day for the same promise
-        answering.make_commitment(number=self.number(), what=what, due=due, by=self.who(), now=self.now)
+        unit_actions.make_commitment(number=self.number(), what=what, due=due, by=self.who(), now=self.now)
 
     def do_propose(self) -> None:
         promised = self.one(Matter.objects.filter(phase="promised"))
         number = promised.thread.number if promised else self.number()
         due = to_local_date(promised.due_at if promised else self.now) + timedelta(days=self.dice.randrange(-1, 9))
         by = self.dice.choice([self.world.unit, self.who()])
-        answering.propose_commitment_date(number=number, due=due, text="忙", by=by, now=self.now)
+        unit_actions.propose_commitment_date(number=number, due=due, text="忙", by=by, now=self.now)
         with suppress(Refusal, Http404):
             self.do_agree()
 
@@ -200,22 +209,22 @@ class Street:
 
     def do_plan(self) -> None:
         due = to_local_date(self.now) + timedelta(days=30)
-        answering.set_next_milestone(number=self.number(), text="下一步", due=due, by=self.who(), now=self.now)
+        unit_actions.set_next_milestone(number=self.number(), text="下一步", due=due, by=self.who(), now=self.now)
 
     def do_pause(self) -> None:
         until = to_local_date(self.now) + timedelta(days=self.dice.randrange(-2, 10))
-        clocks.pause_matter_clock(
+        deadlines.pause_matter_clock(
             number=self.number(), reason="season", until=until, text="", by=self.who(), now=self.now
         )
 
     def do_resume(self) -> None:
-        clocks.resume_matter_clock(number=self.number(), by=self.who(), now=self.now)
+        deadlines.resume_matter_clock(number=self.number(), by=self.who(), now=self.now)
 
     def do_deliver(self) -> None:
         for _ in range(3):
             commitment = Commitment.objects.filter(delivered_at__isnull=True).order_by("-pk").first()
             if commitment is not None:
-                answering.deliver_commitment(
+                unit_actions.deliver_commitment(
                     number=commitment.matter.thread.number,
                     commitment=commitment.uuid,
                     text="好了",
@@ -226,7 +235,7 @@ class Street:
 
     def do_explain(self) -> None:
         if self.dice.random() < 0.3:
-            answering.explain_cannot_be_done(
+            unit_actions.explain_cannot_be_done(
                 number=self.number(), text="不行", ground="没钱", by=self.who(), now=self.now
             )
 
@@ -245,7 +254,7 @@ class Street:
         by, how = Viewer(slips=frozenset({number})), "slip"
         if self.dice.random() < 0.3:
             by, how = self.who(), "phone"
-        judging.record_evaluation(
+        evaluations.record_evaluation(
             voice=number,
             heard=True,
             solved=self.dice.random() < 0.6,
@@ -258,7 +267,9 @@ class Street:
     def do_say_again(self) -> None:
         closed = self.one(Voice.objects.filter(links__undone_at=None, links__matter__phase="closed"))
         number = closed.thread.number if closed else self.voice()
-        judging.reopen_closed_matter(voice=number, text="又坏了", by=Viewer(slips=frozenset({number})), now=self.now)
+        evaluations.reopen_closed_matter(
+            voice=number, text="又坏了", by=Viewer(slips=frozenset({number})), now=self.now
+        )
 
     def do_withdraw(self) -> None:
         if self.dice.random() < 0.4:
@@ -269,7 +280,7 @@ class Street:
             intake.answer_voice_directly(number=self.voice(), text="这样办", by=self.who(), now=self.now)
 
     def do_close(self) -> None:
-        judging.close_evaluation_windows(now=self.now)
+        evaluations.close_evaluation_windows(now=self.now)
 
 
 def audit() -> None:

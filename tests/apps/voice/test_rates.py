@@ -11,8 +11,8 @@ from django.test import Client
 from hypothesis import given
 from hypothesis import strategies as st
 
-from mulin.apps.voice.actions import answering, clocks, intake, joining, judging, matters
-from mulin.apps.voice.actions.answering import Photo
+from mulin.apps.voice.actions import deadlines, evaluations, intake, linking, matters, unit_actions
+from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.apps.voice.models import Commitment, Matter, RateRule, Round
 from mulin.apps.voice.queries import rates
 from mulin.apps.voice.queries.rates import GROUPINGS, PARTS, RateScope
@@ -75,24 +75,24 @@ class Street:
             now=now,
         )
         for other in numbers[1:]:
-            joining.link_voice_to_matter(voice=other, matter=numbers[0], by=self.world.worker, now=now)
+            linking.link_voice_to_matter(voice=other, matter=numbers[0], by=self.world.worker, now=now)
         return numbers[0], numbers
 
     def promised(self, number: str, now) -> None:
         due = to_local_date(now) + timedelta(days=3)
         holder = Matter.objects.get(thread__number=number).holder
         by = self.world.unit if holder == self.world.property else self.world.worker
-        answering.make_commitment(number=number, what="修", due=due, by=by, now=now)
+        unit_actions.make_commitment(number=number, what="修", due=due, by=by, now=now)
 
     def done(self, number: str, now) -> None:
         promise = Commitment.objects.filter(matter__thread__number=number, delivered_at=None).get()
         by = self.world.unit if promise.owner == self.world.property else self.world.worker
-        answering.deliver_commitment(
+        unit_actions.deliver_commitment(
             number=number, commitment=promise.uuid, text="好了", photos=[PHOTO], by=by, now=now
         )
 
     def judged(self, voice: str, solved: object, satisfied: int, now) -> None:
-        judging.record_evaluation(
+        evaluations.record_evaluation(
             voice=voice,
             heard=True,
             solved=bool(solved),
@@ -131,7 +131,7 @@ def test_answered_at_the_last_second_is_in_time(street: Street) -> None:
 
 def test_a_pause_is_no_lateness(street: Street, world: World) -> None:
     number, _voices = street.opened()
-    clocks.pause_matter_clock(
+    deadlines.pause_matter_clock(
         number=number, reason="party", until=to_local_date(later(days=12)), text="", by=world.worker, now=later(days=1)
     )
     assert three(later(days=14))[0] == (0, 0, 0)
@@ -143,7 +143,7 @@ def test_silence_is_non_response_and_never_solved(street: Street) -> None:
     number, _voices = street.opened()
     street.promised(number, later(hours=1))
     street.done(number, later(hours=2))
-    judging.close_evaluation_windows(now=later(days=9))
+    evaluations.close_evaluation_windows(now=later(days=9))
     assert three(later(days=9)) == [(1, 1, 0), (0, 0, 1), (0, 0, 1)]
 
 
@@ -159,7 +159,7 @@ def test_each_round_counts_and_broken_again_takes_solved_back(street: Street, wo
     street.judged(first, solved=True, satisfied=5, now=later(days=3))
     street.judged(second, solved=True, satisfied=4, now=later(days=3))
     assert three(later(days=3)) == [(2, 2, 0), (1, 2, 0), (1, 2, 0)]
-    judging.reopen_closed_matter(voice=first, text="又暗了", by=world.worker, now=later(days=10))
+    evaluations.reopen_closed_matter(voice=first, text="又暗了", by=world.worker, now=later(days=10))
     assert three(later(days=10)) == [(2, 2, 0), (0, 2, 0), (1, 2, 0)]
     assert [row.result for row in Round.objects.order_by("number")] == ["not_solved", "again", ""]
     assert not list(checks.run_integrity_checks())
@@ -167,7 +167,7 @@ def test_each_round_counts_and_broken_again_takes_solved_back(street: Street, wo
 
 def test_an_explanation_that_is_taken_is_judged_and_not_solved(street: Street, world: World) -> None:
     number, (voice,) = street.opened()
-    answering.explain_cannot_be_done(number=number, text="没法", ground="管道", by=world.unit, now=later(hours=1))
+    unit_actions.explain_cannot_be_done(number=number, text="没法", ground="管道", by=world.unit, now=later(hours=1))
     street.judged(voice, solved=True, satisfied=4, now=later(hours=2))
     assert three(later(hours=2)) == [(1, 1, 0), (0, 1, 0), (1, 1, 0)]
 
@@ -175,9 +175,9 @@ def test_an_explanation_that_is_taken_is_judged_and_not_solved(street: Street, w
 def test_what_was_merged_counts_once(street: Street, world: World) -> None:
     number, _one = street.opened()
     other, _two = street.opened()
-    joining.merge_matters(number=other, into=number, by=world.worker, now=later(hours=1), reason="同一件")
+    linking.merge_matters(number=other, into=number, by=world.worker, now=later(hours=1), reason="同一件")
     assert three(later(days=30))[0] == (0, 1, 1)
-    joining.unmerge_matter(number=other, by=world.worker, now=later(hours=2), reason="两件")
+    linking.unmerge_matter(number=other, by=world.worker, now=later(hours=2), reason="两件")
     assert three(later(days=30))[0] == (0, 2, 2)
     assert not list(checks.run_integrity_checks())
 
@@ -194,7 +194,7 @@ def test_every_figure_is_exactly_its_rows(street: Street, world: World) -> None:
             for voice in voices[: dice.choice([0, 1, 3])]:
                 if Matter.objects.get(thread__number=number).phase == "done":
                     street.judged(voice, dice.random() < 0.7, dice.randint(1, 5), start + timedelta(days=11))
-    judging.close_evaluation_windows(now=end)
+    evaluations.close_evaluation_windows(now=end)
     assert all(sum(one) for one in three(end))
     narrows = [MARCH, RateScope((202603,), place="BG/GH/"), RateScope((202603,), unit=str(world.property.uuid))]
     narrows += [RateScope((202603,), category="noise"), RateScope((202603, 202602))]

@@ -8,10 +8,10 @@ import pytest
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.voice.actions import answering, intake, joining
+from mulin.apps.voice.actions import intake, linking, unit_actions
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
-from mulin.apps.voice.queries.alike import find_similar_items
-from mulin.apps.voice.queries.open_texts import build_full_index, keeper
+from mulin.apps.voice.queries.similar import find_similar_items
+from mulin.apps.voice.queries.similarity_index import build_full_index, keeper
 from mulin.core.gate import Viewer
 from mulin.core.notifications.models import Channel, Notification
 from mulin.core.records import checks
@@ -39,7 +39,7 @@ def test_who_rings_up_leaves_her_number_and_is_rung_back(world: World) -> None:
     new = Voice.objects.latest("pk")
     assert (new.speaker.phone, new.speaker_phone) == ("00000008888", "")  # it stands in her registration
     opened(world, nobody.thread.number)
-    answering.accept_matter(number=nobody.thread.number, by=world.unit, now=timezone.now())
+    unit_actions.accept_matter(number=nobody.thread.number, by=world.unit, now=timezone.now())
     assert {row.way for row in Notification.objects.filter(number=nobody.thread.number)} == {Channel.CALL}
 
 
@@ -68,7 +68,7 @@ def test_a_neighbour_joins_from_the_page_of_the_matter(world: World) -> None:
     client.post(door, given)
     assert f"归在 {number}" in said
     assert Matter.objects.get().voice_count == Voice.objects.filter(state="linked").count() == 2
-    assert VoiceLink.objects.latest("pk").reason == joining.SELF_LINK_REASON
+    assert VoiceLink.objects.latest("pk").reason == linking.SELF_LINK_REASON
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -86,8 +86,8 @@ def test_what_cannot_join_is_heard_all_the_same(world: World) -> None:
 
 
 def test_neighbours_behind_one_address_are_all_heard(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("mulin.apps.voice.views.enough.DAILY_LIMIT", 2)
-    monkeypatch.setattr("mulin.apps.voice.views.enough.DAILY_LIMIT_PER_IP", 6)
+    monkeypatch.setattr("mulin.apps.voice.views.rate_limit.DAILY_LIMIT", 2)
+    monkeypatch.setattr("mulin.apps.voice.views.rate_limit.DAILY_LIMIT_PER_IP", 6)
     given = {"community": world.gh.pk, "kind": "complaint"}
     flood = [Client().post("/say/", {**given, "words": "太臭了", "key": f"a{n}"}).status_code for n in range(4)]
     others = [Client().post("/say/", {**given, "words": f"{n} 号楼漏水", "key": f"b{n}"}).status_code for n in range(6)]
@@ -107,7 +107,7 @@ def test_merging_and_taking_out_are_chosen_not_typed(world: World) -> None:
     assert client.post(do, {"into": first, "number": "", "reason": "同一盏灯"}).status_code == 302
     assert Matter.objects.get(thread__number=first).voice_count == 2
     extra = heard(world, "单元门关不上").voice.thread.number
-    joining.link_voice_to_matter(voice=extra, matter=first, by=world.worker, now=timezone.now())
+    linking.link_voice_to_matter(voice=extra, matter=first, by=world.worker, now=timezone.now())
     assert f'name="number" value="{extra}"' in client.get(f"/desk/matter/{first}/?do=unlink").content.decode()
     assert client.post(f"/desk/matter/{first}/unlink/", {"number": extra, "reason": "说的是门"}).status_code == 302
     assert Voice.objects.get(thread__number=extra).state == "waiting"

@@ -11,17 +11,17 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.voice import personal_data
-from mulin.apps.voice.actions import intake, judging
+from mulin.apps.voice.actions import evaluations, intake
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries import voices
-from mulin.apps.voice.queries.alike import find_similar_items
+from mulin.apps.voice.queries.similar import find_similar_items
 from mulin.apps.voice.rules.attachment_roles import REPORT_RECORDING
 from mulin.core.access.models import Look
 from mulin.core.jobs.running import run_next_job
-from mulin.core.records import attachments, checks, sound
+from mulin.core.records import attachments, audio, checks
 from mulin.core.records.models import Attachment, Entry
 from mulin.core.refusals import Refusal
-from mulin.project.backup import making
+from mulin.project.backup import creation
 from mulin.project.backup.backup_folder import BackupFolder, BackupRetention
 from tests.apps.voice.test_main_job import delivered, heard, holder_of, opened
 from tests.browsers import signed_in
@@ -119,9 +119,9 @@ def test_no_unit_hears_what_she_said_added_or_judged(world: World) -> None:
     her.post("/slip/", {"number": number, "secret": slip.secret})
     assert her.post(f"/slip/{number}/more/", {"recording": upload(wav(2)), "key": "m"}).status_code == 302
     verdict = {"heard": True, "solved": False, "satisfied": 2, "how": "slip", "for_unit": True}
-    judging.record_evaluation(voice=number, recording=wav(3), by=holder_of(slip), now=later(hours=5), **verdict)
+    evaluations.record_evaluation(voice=number, recording=wav(3), by=holder_of(slip), now=later(hours=5), **verdict)
     with pytest.raises(Refusal):
-        judging.record_evaluation(voice=number, recording=wav(4), by=holder_of(slip), now=later(hours=6), **verdict)
+        evaluations.record_evaluation(voice=number, recording=wav(4), by=holder_of(slip), now=later(hours=6), **verdict)
     assert len(list_files()) == 3
     worker, unit = signed_in("gh-worker", "worker", world.gh), signed_in("unit-gh-property", None, world.gh)
     urls = list_sources(worker.get(f"/desk/matter/{number}/").text)
@@ -140,8 +140,8 @@ def test_broken_again_may_be_said_aloud(world: World) -> None:
     number, own = slip.voice.thread.number, {"by": holder_of(slip), "now": later(hours=5)}
     opened(world, number)
     delivered(world, number)
-    judging.record_evaluation(voice=number, heard=True, solved=True, satisfied=5, how="slip", **own)
-    assert judging.reopen_closed_matter(voice=number, text="", recording=wav(), **own).level == 1
+    evaluations.record_evaluation(voice=number, heard=True, solved=True, satisfied=5, how="slip", **own)
+    assert evaluations.reopen_closed_matter(voice=number, text="", recording=wav(), **own).level == 1
     assert len(list_sources(signed_in("gh-worker", "worker", world.gh).get(f"/desk/matter/{number}/").text)) == 1
 
 
@@ -149,7 +149,7 @@ def test_an_exchanged_recording_is_found(world: World) -> None:
     heard(world, recording=wav())
     list_files()[0].write_bytes(wav(2))
     assert len(list(checks.run_integrity_checks())) == 1
-    Attachment.objects.update(sha256=sound.validate_recording(wav(2)).sha256)
+    Attachment.objects.update(sha256=audio.validate_recording(wav(2)).sha256)
     assert len(list(checks.run_integrity_checks())) == 1
 
 
@@ -159,11 +159,11 @@ def test_withdrawing_during_the_conversion_leaves_no_file(
     slip = heard(world, recording=wav())
     attachments.write_attachment_file(Attachment.objects.get().uuid, b"left by a killed job", ".aac.m4a")
 
-    def withdraw_meanwhile(data: bytes) -> sound.ValidatedRecording:
+    def withdraw_meanwhile(data: bytes) -> audio.ValidatedRecording:
         intake.withdraw_voice(number=slip.voice.thread.number, by=holder_of(slip), now=later(hours=1), forget=True)
-        return sound.ValidatedRecording(data, "audio/mp4")
+        return audio.ValidatedRecording(data, "audio/mp4")
 
-    monkeypatch.setattr(sound, "convert_to_aac", withdraw_meanwhile)
+    monkeypatch.setattr(audio, "convert_to_aac", withdraw_meanwhile)
     with django_capture_on_commit_callbacks(execute=True):
         run_jobs()
     assert (list_files(), Attachment.objects.count()) == ([], 0)
@@ -182,10 +182,13 @@ def test_converted_backed_up_and_gone_after_erasure(world: World, tmp_path: Path
     assert list(checks.run_integrity_checks()) == []
     assert [Client().get(path).status_code for path in (f"/t/{number}/", "/register/")] == [200, 200]
     shelf = BackupFolder(tmp_path / "backups")
-    assert len(list(making.create_backup_set(shelf, BackupRetention(), now=later(hours=2)).folder.rglob("*.m4a"))) == 1
+    assert (
+        len(list(creation.create_backup_set(shelf, BackupRetention(), now=later(hours=2)).folder.rglob("*.m4a"))) == 1
+    )
     personal_data.erase_voice(Voice.objects.get(), by=world.worker, now=later(hours=3))
     assert list_files() == []
     assert (
-        list(making.create_backup_set(shelf, BackupRetention(), now=later(hours=4)).folder.rglob(f"{name.hex}*")) == []
+        list(creation.create_backup_set(shelf, BackupRetention(), now=later(hours=4)).folder.rglob(f"{name.hex}*"))
+        == []
     )
     assert list(checks.run_integrity_checks()) == []

@@ -9,7 +9,7 @@ from functools import partial
 import pytest
 from django.http import Http404
 
-from mulin.apps.voice.actions import answering, intake, judging, matters
+from mulin.apps.voice.actions import evaluations, intake, matters, unit_actions
 from mulin.apps.voice.models import Matter
 from mulin.core.gate import Viewer
 from mulin.core.records.days import to_local_date
@@ -33,12 +33,18 @@ def test_only_who_may_act_gets_the_answer_to_a_replay(world: World) -> None:
     text = {"title": "楼道灯", "description": "坏了", "category": "shared", "klass": "ordinary"}
     send_three_times(partial(matters.open_matter, ask=world.property, **text, **how), world.worker, "open")
 
-    answering.accept_matter(by=world.unit, **how)
+    unit_actions.accept_matter(by=world.unit, **how)
     due = to_local_date(NOON) + timedelta(days=2)
-    send_three_times(partial(answering.make_commitment, what="换灯", due=due, **how), world.unit, "promise")
+    send_three_times(partial(unit_actions.make_commitment, what="换灯", due=due, **how), world.unit, "promise")
 
-    done = {"text": "换了", "photos": [answering.Photo(photo())]}
-    answering.deliver_commitment(commitment=Matter.objects.get().commitments.get().uuid, by=world.unit, **done, **how)
-    judge = partial(judging.record_evaluation, voice=number, heard=True, solved=True, satisfied=5, how="slip", now=NOON)
+    done = {"text": "换了", "photos": [unit_actions.Photo(photo())]}
+    unit_actions.deliver_commitment(
+        commitment=Matter.objects.get().commitments.get().uuid, by=world.unit, **done, **how
+    )
+    judge = partial(
+        evaluations.record_evaluation, voice=number, heard=True, solved=True, satisfied=5, how="slip", now=NOON
+    )
     send_three_times(judge, speaker, "judge")
-    send_three_times(partial(judging.reopen_closed_matter, voice=number, text="又不亮了", now=NOON), speaker, "again")
+    send_three_times(
+        partial(evaluations.reopen_closed_matter, voice=number, text="又不亮了", now=NOON), speaker, "again"
+    )

@@ -8,7 +8,7 @@ import pytest
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.voice.actions import answering, joining
+from mulin.apps.voice.actions import linking, unit_actions
 from mulin.apps.voice.models import Commitment, Evaluation, Matter
 from tests.browsers import signed_in
 from tests.project.homes import Town, settle
@@ -20,9 +20,9 @@ pytestmark = pytest.mark.django_db
 @pytest.fixture
 def town() -> Town:
     town, now = settle(), timezone.now()
-    joining.link_voice_to_matter(voice=town.second, matter=town.first, reason="同一件", by=town.world.worker, now=now)
-    done = {"commitment": Commitment.objects.get().uuid, "text": "换了", "photos": [answering.Photo(photo())]}
-    answering.deliver_commitment(number=town.first, by=town.world.unit, now=now, **done)
+    linking.link_voice_to_matter(voice=town.second, matter=town.first, reason="同一件", by=town.world.worker, now=now)
+    done = {"commitment": Commitment.objects.get().uuid, "text": "换了", "photos": [unit_actions.Photo(photo())]}
+    unit_actions.deliver_commitment(number=town.first, by=town.world.unit, now=now, **done)
     return town
 
 
@@ -88,7 +88,9 @@ def test_in_turn_the_next_number_opens_and_the_list_says_what_came_of_each(town:
 
 def test_a_call_for_a_unit_waits_on_today_and_has_the_number_beside_its_form() -> None:
     town = settle()
-    call = answering.request_call_to_speaker(number=town.first, text="几点在家", by=town.world.unit, now=timezone.now())
+    call = unit_actions.request_call_to_speaker(
+        number=town.first, text="几点在家", by=town.world.unit, now=timezone.now()
+    )
     worker, done = signed_in("gh-worker", "worker", town.world.gh), f"/desk/calls/{call.pk}/"
     assert done in worker.get("/desk/").text
     page = worker.post(f"/desk/phone/{town.first}/", {"call": call.pk}).text

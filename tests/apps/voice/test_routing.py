@@ -13,7 +13,7 @@ from django.utils import translation
 from hypothesis import given
 from hypothesis import strategies as st
 
-from mulin.apps.voice.actions import answering, intake, matters
+from mulin.apps.voice.actions import intake, matters, unit_actions
 from mulin.apps.voice.actions.routes import add_route, end_route
 from mulin.apps.voice.models import Matter, Route
 from mulin.apps.voice.queries import categories as known
@@ -187,7 +187,7 @@ def accepted(world: World) -> str:
         by=world.worker,
         now=NOON,
     )
-    answering.accept_matter(number=number, by=world.unit, now=later(hours=1))
+    unit_actions.accept_matter(number=number, by=world.unit, now=later(hours=1))
     return number
 
 
@@ -200,37 +200,39 @@ def test_who_received_it_first_stays_responsible_until_the_other_agrees(world: W
     end = get(number).due_at
     with pytest.raises(Refusal, match="先接的负责到底"):
         matters.assign_matter_to_unit(number=number, unit=world.water, by=world.worker, now=later(hours=2))
-    answering.propose_handover(number=number, unit=world.water, text="是总管", by=world.unit, now=later(hours=2))
+    unit_actions.propose_handover(number=number, unit=world.water, text="是总管", by=world.unit, now=later(hours=2))
     assert (get(number).holder, get(number).due_at) == (world.property, end)
     assert "对方答应以前，还由桂花新村物业负责" in build_thread_history(get(number).thread)[-1].what
     for nobody in (world.unit, world.stranger):
         with pytest.raises((Refusal, Http404)):
-            answering.answer_handover(number=number, agreed=True, text="", by=nobody, now=later(hours=3))
+            unit_actions.answer_handover(number=number, agreed=True, text="", by=nobody, now=later(hours=3))
     assert get(number).holder == world.property
-    answering.answer_handover(number=number, agreed=False, text="是户内的管", by=world.water_unit, now=later(hours=3))
+    unit_actions.answer_handover(
+        number=number, agreed=False, text="是户内的管", by=world.water_unit, now=later(hours=3)
+    )
     assert (get(number).holder, get(number).handover) == (world.property, "")
-    answering.propose_handover(
+    unit_actions.propose_handover(
         number=number, unit=world.water, text="看过了，是总管", by=world.unit, now=later(hours=4)
     )
-    answering.answer_handover(number=number, agreed=True, text="", by=world.water_unit, now=later(hours=5))
+    unit_actions.answer_handover(number=number, agreed=True, text="", by=world.water_unit, now=later(hours=5))
     assert (get(number).holder, get(number).phase, get(number).due_at) == (world.water, "accepted", end)
     with pytest.raises(Http404):
-        answering.make_commitment(number=number, what="修", due=TODAY, by=world.unit, now=later(hours=6))
+        unit_actions.make_commitment(number=number, what="修", due=TODAY, by=world.unit, now=later(hours=6))
     assert not list(checks.run_integrity_checks())
 
 
 def test_a_promise_ends_a_handover_and_the_other_unit_sees_what_is_offered(world: World) -> None:
     number = accepted(world)
-    answering.propose_handover(number=number, unit=world.water, text="是总管", by=world.worker, now=later(hours=2))
+    unit_actions.propose_handover(number=number, unit=world.water, text="是总管", by=world.worker, now=later(hours=2))
     client = signed_in("unit-water", None, world.street)
     assert number in client.get("/unit/").content.decode()
     page = client.get(f"/unit/matter/{number}/").content.decode()
     assert f'button--primary" href="/unit/matter/{number}/?do=take"' in page
-    answering.make_commitment(
+    unit_actions.make_commitment(
         number=number, what="先堵上", due=TODAY + timedelta(days=1), by=world.unit, now=later(hours=3)
     )
     assert get(number).handover == ""
     with pytest.raises(Refusal):
-        answering.answer_handover(number=number, agreed=True, text="", by=world.water_unit, now=later(hours=4))
+        unit_actions.answer_handover(number=number, agreed=True, text="", by=world.water_unit, now=later(hours=4))
     assert number not in client.get("/unit/").content.decode()
     assert not list(checks.run_integrity_checks())

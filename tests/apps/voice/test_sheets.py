@@ -14,9 +14,9 @@ from django.test import Client
 from django.utils import timezone
 from PIL import Image
 
-from mulin.apps.voice.actions import answering, intake, matters, sheets
-from mulin.apps.voice.actions.answering import Photo
+from mulin.apps.voice.actions import intake, matters, paper_forms, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
+from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.apps.voice.models import Commitment, Evaluation, Matter, Sheet, Voice
 from mulin.core.records import checks, qr_reading
 from mulin.core.records.days import to_local_date
@@ -27,7 +27,9 @@ from tests.world import NOON, World, photo
 
 
 def printed(world: World, form: str = Sheet.Form.SAY, copies: int = 1, voice: Voice | None = None) -> list[Sheet]:
-    return sheets.create_paper_sheets(form=form, place=world.gh, copies=copies, voice=voice, by=world.worker, now=NOON)
+    return paper_forms.create_paper_sheets(
+        form=form, place=world.gh, copies=copies, voice=voice, by=world.worker, now=NOON
+    )
 
 
 def delivered(world: World) -> str:
@@ -44,10 +46,10 @@ def delivered(world: World) -> str:
     number = slip.voice.thread.number
     facts = {"title": "楼道灯", "description": "三楼不亮", "category": "shared", "klass": "ordinary"}
     matters.open_matter(number=number, ask=world.property, by=world.worker, now=now, **facts)
-    answering.make_commitment(
+    unit_actions.make_commitment(
         number=number, what="换灯", due=to_local_date(now) + timedelta(days=2), by=world.unit, now=now
     )
-    answering.deliver_commitment(
+    unit_actions.deliver_commitment(
         number=number,
         commitment=Commitment.objects.get().uuid,
         text="换了",
@@ -130,9 +132,9 @@ def test_sheets_of_another_community_stay_closed(world: World) -> None:
     assert stranger.post("/desk/paper/", {"code": sheet.code}).status_code == 422
     assert stranger.get(f"/desk/paper/{sheet.code}/").status_code == 404
     with pytest.raises(Http404):
-        sheets.type_in_sheet(code=sheet.code, act=lambda _sheet: "", by=world.stranger, now=NOON)
+        paper_forms.type_in_sheet(code=sheet.code, act=lambda _sheet: "", by=world.stranger, now=NOON)
     with pytest.raises(Http404):
-        sheets.create_paper_sheets(form="say", place=world.gh, copies=1, by=world.stranger, now=NOON)
+        paper_forms.create_paper_sheets(form="say", place=world.gh, copies=1, by=world.stranger, now=NOON)
     with pytest.raises(Refusal):
         printed(world, copies=101)
 
@@ -160,7 +162,7 @@ def test_a_judgement_on_paper_is_typed_in_by_a_colleague_never_by_the_recorder(w
     assert sheet.typed_at is None
     colleague = signed_in("callback", "callback", world.street)
     assert colleague.get(f"/desk/paper/{sheet.code}/").status_code == 404  # she rings people up, she types no paper
-    sheets.type_in_sheet(
+    paper_forms.type_in_sheet(
         code=sheet.code, by=world.colleague, now=timezone.now(), act=lambda found: found.voice.thread.number
     )
     sheet.refresh_from_db()

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from mulin.apps.voice.actions import intake, slips
+from mulin.apps.voice.actions import intake, receipts
 from tests.world import NOON, World, build
 
 
@@ -19,10 +19,12 @@ def test_a_slip_of_the_former_key_still_opens_its_voice(world: World, settings: 
     said = {"by": world.worker, "now": NOON, "words": "灯不亮", "channel": "counter", "place": world.door}
     before = intake.record_voice(**said)
     former, settings.SECRET_KEY = settings.SECRET_KEY, "quite another key " * 4
-    assert not slips.is_receipt_secret_valid(before.voice, before.secret)
+    assert not receipts.is_receipt_secret_valid(before.voice, before.secret)
     settings.SECRET_KEY_FALLBACKS = ["one in between", former]
-    assert slips.is_receipt_secret_valid(before.voice, before.secret)
-    assert not slips.is_receipt_secret_valid(before.voice, slips.derive_receipt_secret("GH-2026-000001-1", "else"))
+    assert receipts.is_receipt_secret_valid(before.voice, before.secret)
+    assert not receipts.is_receipt_secret_valid(
+        before.voice, receipts.derive_receipt_secret("GH-2026-000001-1", "else")
+    )
     after = intake.record_voice(**said)
     settings.SECRET_KEY_FALLBACKS = []
-    assert slips.is_receipt_secret_valid(after.voice, after.secret)
+    assert receipts.is_receipt_secret_valid(after.voice, after.secret)

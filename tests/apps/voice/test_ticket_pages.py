@@ -11,7 +11,7 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.voice import paper
-from mulin.apps.voice.actions import answering, intake, matters
+from mulin.apps.voice.actions import intake, matters, unit_actions
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.core.records.days import ZONE
@@ -80,9 +80,9 @@ def test_a_confidential_caller_is_named_only_to_whoever_rings_her(world: World, 
     worker.post("/desk/slips/", {"number": number, "as": "pdf"})
     matters.open_matter(number=number, ask=world.property, by=world.worker, now=now, **WORDING)
     intake.add_voice_supplement(number=number, words="就在我家窗下", for_unit=True, by=world.worker, now=now)
-    answering.make_commitment(number=number, what="换井盖", due=timezone.localdate(), by=world.unit, now=now)
+    unit_actions.make_commitment(number=number, what="换井盖", due=timezone.localdate(), by=world.unit, now=now)
     proof = {"commitment": Commitment.objects.get().uuid, "text": "换了", "photos": [Photo(photo())]}
-    answering.deliver_commitment(number=number, by=world.unit, now=now, **proof)
+    unit_actions.deliver_commitment(number=number, by=world.unit, now=now, **proof)
     paths = [f"/desk/{part}/{number}/" for part in ("voice", "matter", "judge", "hers")] + [f"/desk/hers/{number}/who/"]
     shown = {path: bool(CALLER.search(office.get(path).text)) for path in (*paths, "/desk/calls/")}
     shown["slip"] = bool(CALLER.search(repr(slips)))

@@ -11,18 +11,27 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
 from mulin.apps.voice import ticket_rows
-from mulin.apps.voice.actions import answering, attributing, clocks, intake, joining, judging, matters, tickets
+from mulin.apps.voice.actions import (
+    deadlines,
+    evaluations,
+    intake,
+    linking,
+    matters,
+    speaker_corrections,
+    tickets,
+    unit_actions,
+)
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.actions.tickets import HotlineTicket
 from mulin.apps.voice.models import Commitment, Matter, Round, Voice
 from mulin.apps.voice.personal_data import erase_voice
+from mulin.core.exports.row_sources import RowQuery
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.notifications.models import Notification
-from mulin.core.records import checks, owed
+from mulin.core.records import checks, tasks
 from mulin.core.records.days import ZONE
 from mulin.core.records.models import Sealed
 from mulin.core.refusals import Refusal
-from mulin.core.row_sources import RowQuery
 from tests.world import NOON, World, build, later, photo
 
 WORDING = {"title": "井盖响", "description": "北门井盖松动", "category": "shared", "klass": "ordinary"}
@@ -54,19 +63,19 @@ def get_due(number: str) -> datetime | None:
 
 
 def promise(world: World, number: str, day: int = 20) -> None:
-    answering.make_commitment(number=number, what="换井盖", due=date(2026, 3, day), by=world.unit, now=NOON)
+    unit_actions.make_commitment(number=number, what="换井盖", due=date(2026, 3, day), by=world.unit, now=NOON)
 
 
 def deliver(world: World, number: str) -> None:
     promise(world, number)
     owed_now = Commitment.objects.get(matter__thread__number=number).uuid
     proof = {"text": "井盖已更换。", "photos": [Photo(photo())], "by": world.unit, "now": later(days=1)}
-    answering.deliver_commitment(number=number, commitment=owed_now, **proof)
+    unit_actions.deliver_commitment(number=number, commitment=owed_now, **proof)
 
 
 def judge(number: str, *, solved: bool, satisfied: int) -> None:
     answers = {"heard": True, "solved": solved, "satisfied": satisfied}
-    judging.record_evaluation(
+    evaluations.record_evaluation(
         voice=number, how="slip", by=Viewer(slips=frozenset({number})), now=later(days=2), **answers
     )
 
@@ -81,7 +90,7 @@ def read_rows(world: World, keys: list[str] | None = None, by: Viewer | None = N
 
 
 def list_tasks(viewer: Viewer, kind: str) -> list[date]:
-    return [task.due for task in owed.list_open_tasks(viewer, now=NOON, only=kind)]
+    return [task.due for task in tasks.list_open_tasks(viewer, now=NOON, only=kind)]
 
 
 def test_the_earlier_deadline_rules_while_it_waits_and_once_it_is_a_matter(world: World) -> None:
@@ -95,9 +104,9 @@ def test_the_earlier_deadline_rules_while_it_waits_and_once_it_is_a_matter(world
 def test_no_promise_extension_or_pause_outlasts_the_hotline_until_it_is_answered(world: World) -> None:
     number = accept(world, record(world, due=march(4)))
     promise(world, number, 10)
-    answering.propose_commitment_date(number=number, due=date(2026, 3, 12), text="等井盖", by=world.unit, now=NOON)
+    unit_actions.propose_commitment_date(number=number, due=date(2026, 3, 12), text="等井盖", by=world.unit, now=NOON)
     matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=NOON)
-    clocks.pause_matter_clock(
+    deadlines.pause_matter_clock(
         number=number, reason="material", until=date(2026, 3, 3), text="", by=world.worker, now=NOON
     )
     assert (get_due(number), list_tasks(world.unit, "voice.unit_deliver")) == (march(4), [date(2026, 3, 3)])
@@ -112,29 +121,29 @@ def test_no_promise_extension_or_pause_outlasts_the_hotline_until_it_is_answered
 def test_lateness_by_the_hotline_is_reported_once_whatever_the_own_clock_does(world: World) -> None:
     number = accept(world, record(world, due=march(3)))
     promise(world, number)
-    assert clocks.escalate_overdue_matters(now=march(4, 1)) == 1
-    clocks.pause_matter_clock(
+    assert deadlines.escalate_overdue_matters(now=march(4, 1)) == 1
+    deadlines.pause_matter_clock(
         number=number, reason="material", until=date(2026, 3, 5), text="", by=world.worker, now=march(4, 1)
     )
-    assert clocks.escalate_overdue_matters(now=march(4, 2)) == 0
+    assert deadlines.escalate_overdue_matters(now=march(4, 2)) == 0
 
 
 def test_the_deadline_goes_where_the_ticket_goes(world: World) -> None:
     home, away = accept(world, record(world, "DH02")), record(world, due=march(3))
     own, how = get_due(home), {"by": world.worker, "now": NOON, "reason": "同一处"}
-    joining.link_voice_to_matter(voice=away, matter=home, **how)
+    linking.link_voice_to_matter(voice=away, matter=home, **how)
     assert get_due(home) == march(3)
-    joining.unlink_voice_from_matter(voice=away, matter=home, **how)
+    linking.unlink_voice_from_matter(voice=away, matter=home, **how)
     assert (get_due(home), Voice.objects.get(ticket="DH01").due_at) == (own, march(3))
-    joining.link_voice_to_matter(voice=away, matter=home, **how)
-    joining.split_matter(number=home, voices=[away], **WORDING, **how)
+    linking.link_voice_to_matter(voice=away, matter=home, **how)
+    linking.split_matter(number=home, voices=[away], **WORDING, **how)
     assert (get_due(home), get_due(away)) == (own, march(3))
-    joining.merge_matters(number=away, into=home, **how)
+    linking.merge_matters(number=away, into=home, **how)
     set_due(world, away, march(3, 9))
     assert get_due(home) == march(3, 9)
-    joining.unmerge_matter(number=away, **how)
+    linking.unmerge_matter(number=away, **how)
     assert (get_due(home), get_due(away)) == (own, march(3, 9))
-    joining.merge_matters(number=away, into=home, **how)
+    linking.merge_matters(number=away, into=home, **how)
     intake.withdraw_voice(number=away, by=world.worker, now=NOON)
     assert get_due(home) == own
 
@@ -168,7 +177,7 @@ def test_the_row_says_what_the_record_says_and_silence_stays_silence(world: Worl
     number = accept(world, record(world, due=march(6), heard_at=march(1, 22)))
     promise(world, accept(world, record(world, "DH02")))
     deliver(world, number)
-    judging.close_evaluation_windows(now=later(days=30))
+    evaluations.close_evaluation_windows(now=later(days=30))
     done, running = read_rows(world)
     assert {key: done[key] for key in ("ticket", "heard", "due", "finished", "solved", "satisfaction", "handler")} == {
         "ticket": "DH01",
@@ -191,10 +200,10 @@ def test_the_row_says_what_the_record_says_and_silence_stays_silence(world: Worl
 )
 def test_solved_and_satisfied_are_the_callers_own(world: World, satisfied: int, word: str, *, solved: bool) -> None:
     number, silent = accept(world, record(world)), record(world, "DH02")
-    joining.link_voice_to_matter(voice=silent, matter=number, by=world.worker, now=NOON)
+    linking.link_voice_to_matter(voice=silent, matter=number, by=world.worker, now=NOON)
     deliver(world, number)
     judge(number, solved=solved, satisfied=satisfied)
-    judging.close_evaluation_windows(now=later(days=30))
+    evaluations.close_evaluation_windows(now=later(days=30))
     assert [(row["solved"], row["satisfaction"]) for row in read_rows(world)] == [(solved, word), (None, "未评价")]
 
 
@@ -202,7 +211,9 @@ def test_a_yes_does_not_stand_once_it_is_broken_again(world: World) -> None:
     number = accept(world, record(world))
     deliver(world, number)
     judge(number, solved=True, satisfied=5)
-    judging.reopen_closed_matter(voice=number, text="又响了", by=Viewer(slips=frozenset({number})), now=later(days=5))
+    evaluations.reopen_closed_matter(
+        voice=number, text="又响了", by=Viewer(slips=frozenset({number})), now=later(days=5)
+    )
     assert [(row["solved"], row["finished"]) for row in read_rows(world)] == [(None, None)]
 
 
@@ -236,13 +247,13 @@ def test_a_confidential_caller_is_named_in_nothing_public_and_on_no_sheet(world:
     for act in (
         lambda: matters.open_matter(**{**WORDING, "description": "王桂芳反映搭建"}, **how),
         lambda: intake.set_words_public(public=True, **how),
-        lambda: attributing.reassign_voice_speaker(person=world.wang, **how),
+        lambda: speaker_corrections.reassign_voice_speaker(person=world.wang, **how),
     ):
         with pytest.raises(Refusal, match="保密"):
             act()
     accept(world, number)
     with pytest.raises(Refusal, match="保密"):
-        answering.reply_to_evaluation(text="已致电 0000-0001-001", **how)
+        unit_actions.reply_to_evaluation(text="已致电 0000-0001-001", **how)
     assert list(Notification.objects.values_list("person", flat=True).distinct()) == [None]
 
 

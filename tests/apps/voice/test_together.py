@@ -8,10 +8,10 @@ import pytest
 from django.http import Http404
 from django.test import Client
 
-from mulin.apps.voice.actions import answering, intake, joining, judging
-from mulin.apps.voice.actions.answering import Photo
+from mulin.apps.voice.actions import evaluations, intake, linking, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.apps.voice.actions.slips import Receipt
+from mulin.apps.voice.actions.receipts import Receipt
+from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.apps.voice.models import Commitment, Evaluation, Matter, Voice
 from mulin.apps.voice.queries import voices
 from mulin.apps.voice.rules.matter import Phase
@@ -39,7 +39,7 @@ def split(world: World, number: str, moving: list[str], **more: object) -> Matte
         "now": later(days=2),
         **more,
     }
-    return joining.split_matter(number=number, **given)
+    return linking.split_matter(number=number, **given)
 
 
 def three(world: World) -> tuple[str, str, str]:
@@ -49,7 +49,7 @@ def three(world: World) -> tuple[str, str, str]:
     third = heard(world, "单元门坏了", now=later(hours=6), speaker=Speaker()).voice.thread.number
     opened(world, first, now=later(hours=7))
     for number in (second, third):
-        joining.link_voice_to_matter(voice=number, matter=first, by=world.worker, now=later(hours=8), reason="")
+        linking.link_voice_to_matter(voice=number, matter=first, by=world.worker, now=later(hours=8), reason="")
     return first, second, third
 
 
@@ -78,10 +78,10 @@ def test_some_voices_become_a_matter_of_their_own_and_both_have_their_own_clock(
     assert list(Entry.objects.filter(thread=new.thread).order_by("seq").values_list("verb", flat=True))[-1] == "opened"
     assert [facts(number) for number in (first, second, third)] == before
     assert clean()
-    joining.merge_matters(number=second, into=first, by=world.worker, now=later(days=3), reason="还是一件")
+    linking.merge_matters(number=second, into=first, by=world.worker, now=later(days=3), reason="还是一件")
     again = Matter.objects.get(thread__number=first)
     assert (again.voice_count, again.clock_start) == (3, NOON)
-    joining.unmerge_matter(number=second, by=world.worker, now=later(days=4), reason="就是两件")
+    linking.unmerge_matter(number=second, by=world.worker, now=later(days=4), reason="就是两件")
     assert Matter.objects.get(thread__number=second).voice_count == 2
     assert [facts(number) for number in (first, second, third)] == before
     assert clean()
@@ -109,7 +109,7 @@ def test_a_climbed_matter_gives_its_height_to_what_is_split_off(world: World) ->
     delivered(world, first, start=20)
     for number in numbers:
         by, at = Viewer(slips=frozenset({number})), later(hours=30)
-        judging.record_evaluation(voice=number, heard=True, solved=False, satisfied=1, how="slip", by=by, now=at)
+        evaluations.record_evaluation(voice=number, heard=True, solved=False, satisfied=1, how="slip", by=by, now=at)
     matter = Matter.objects.get(thread__number=first)
     assert matter.level > 0
     new = split(world, first, [second])
@@ -123,25 +123,25 @@ def test_a_merged_matter_is_unmerged_after_the_other_was_delivered(world: World)
     opened(world, a, now=later(hours=2))
     opened(world, b, now=later(hours=2))
     before = [facts(a), facts(b)]
-    joining.merge_matters(number=a, into=b, by=world.worker, now=later(hours=3), reason="同一盏灯")
+    linking.merge_matters(number=a, into=b, by=world.worker, now=later(hours=3), reason="同一盏灯")
     assert Matter.objects.get(thread__number=b).clock_start == NOON
     worker, there = signed_in("gh-worker", "worker", world.gh), f'href="/desk/matter/{b}/"'
     assert there in worker.get(f"/desk/matter/{a}/").content.decode()
     matter = delivered(world, b, start=4)
     assert matter.phase == Phase.DONE
-    back = joining.unmerge_matter(number=a, by=world.worker, now=later(days=1), reason="是两盏灯")
+    back = linking.unmerge_matter(number=a, by=world.worker, now=later(days=1), reason="是两盏灯")
     home = Matter.objects.get(thread__number=b)
     assert (back.phase, back.voice_count, back.clock_start) == (Phase.ASKED, 1, NOON)
     assert there not in worker.get(f"/desk/matter/{a}/").content.decode()
     assert back.due_at is not None
     assert (home.phase, home.voice_count, home.clock_start) == (Phase.DONE, 1, later(hours=1))
     assert [facts(a), facts(b)] == before
-    judging.record_evaluation(
+    evaluations.record_evaluation(
         voice=b, heard=True, solved=True, satisfied=5, how="slip", by=holder_of(two), now=later(days=2)
     )
     assert Matter.objects.get(thread__number=b).outcome == "solved"
     with pytest.raises(Refusal, match="不是评议的时候"):
-        judging.record_evaluation(
+        evaluations.record_evaluation(
             voice=a, heard=True, solved=True, satisfied=5, how="slip", by=holder_of(one), now=later(days=2)
         )
     assert clean()
@@ -153,9 +153,9 @@ def test_a_merge_never_puts_an_answer_off(world: World) -> None:
     opened(world, cable, klass="danger")
     due = Matter.objects.get(thread__number=cable).due_at
     with pytest.raises(Refusal, match=f"请反过来：把 {lamp} 并进这一件"):
-        joining.merge_matters(number=cable, into=lamp, by=world.worker, now=later(hours=1), reason="同一根线")
+        linking.merge_matters(number=cable, into=lamp, by=world.worker, now=later(hours=1), reason="同一根线")
     assert Matter.objects.get(thread__number=cable).due_at == due
-    joining.merge_matters(number=lamp, into=cable, by=world.worker, now=later(hours=1), reason="同一根线")
+    linking.merge_matters(number=lamp, into=cable, by=world.worker, now=later(hours=1), reason="同一根线")
     assert Matter.objects.get(thread__number=cable).due_at == due
     assert clean()
 
@@ -167,17 +167,17 @@ def wrongly_merged(world: World) -> tuple[list[Receipt], str, str]:
     opened(world, a, now=later(hours=1))
     opened(world, b, now=later(hours=1))
     for slip in slips[2:]:
-        joining.link_voice_to_matter(
+        linking.link_voice_to_matter(
             voice=slip.voice.thread.number, matter=b, by=world.worker, now=later(hours=1), reason=""
         )
-    joining.merge_matters(number=a, into=b, by=world.worker, now=later(hours=2), reason="同一盏灯")
+    linking.merge_matters(number=a, into=b, by=world.worker, now=later(hours=2), reason="同一盏灯")
     delivered(world, b, start=3)
     return slips, a, b
 
 
 def say(slip: Receipt, at: datetime, *, solved: bool) -> None:
     number = slip.voice.thread.number
-    judging.record_evaluation(
+    evaluations.record_evaluation(
         voice=number, heard=True, solved=solved, satisfied=4, how="slip", by=Viewer(slips=frozenset({number})), now=at
     )
 
@@ -189,16 +189,16 @@ def test_who_judged_the_wrong_lamp_goes_back_to_her_own_and_the_others_decide(wo
         say(slip, later(days=1), solved=True)
     with pytest.raises(Refusal, match="请取消合并"):
         split(world, b, [slips[2].voice.thread.number])
-    back = joining.unmerge_matter(number=a, by=world.worker, now=later(days=2), reason="是两盏灯")
+    back = linking.unmerge_matter(number=a, by=world.worker, now=later(days=2), reason="是两盏灯")
     home = Matter.objects.get(thread__number=b)
     assert (back.phase, back.voice_count, back.judged_count) == (Phase.ASKED, 1, 0)
     assert (home.phase, home.voice_count, home.judged_yes, home.judged_count) == (Phase.DONE, 3, 2, 2)
     assert Evaluation.objects.count() == 3, "what was said stays"
-    joining.merge_matters(number=a, into=b, by=world.worker, now=later(days=2), reason="还是一盏")
+    linking.merge_matters(number=a, into=b, by=world.worker, now=later(days=2), reason="还是一盏")
     assert Matter.objects.get(thread__number=b).judged_count == 3, "undone, it counts as before"
     with pytest.raises(Refusal, match="已经评过了"):
         say(slips[0], later(days=2), solved=True)
-    joining.unmerge_matter(number=a, by=world.worker, now=later(days=2), reason="是两盏灯")
+    linking.unmerge_matter(number=a, by=world.worker, now=later(days=2), reason="是两盏灯")
     say(slips[3], later(days=3), solved=False)
     home.refresh_from_db()
     assert (home.outcome, home.judged_yes, home.judged_count) == ("solved", 2, 3)
@@ -220,9 +220,9 @@ def test_what_was_closed_is_counted_again_without_those_who_left(
     for slip, solved in zip(slips, said, strict=True):
         if solved is not None:
             say(slip, later(days=1), solved=solved)
-    judging.close_evaluation_windows(now=later(days=20))
+    evaluations.close_evaluation_windows(now=later(days=20))
     assert Matter.objects.get(thread__number=b).outcome == "solved"
-    joining.unmerge_matter(number=a, by=world.worker, now=later(days=21), reason="是两盏灯")
+    linking.unmerge_matter(number=a, by=world.worker, now=later(days=21), reason="是两盏灯")
     home = Matter.objects.get(thread__number=b)
     assert (home.phase, home.outcome, home.judged_count) == after
     assert Client().get(f"/t/{b}/").status_code == 200
@@ -233,15 +233,15 @@ def test_what_was_promised_before_the_merge_is_promised_again_after_it_is_undone
     a, b = (heard(world, f"第{n}盏灯").voice.thread.number for n in range(2))
     for number in (a, b):
         opened(world, number)
-    answering.accept_matter(number=a, by=world.unit, now=later(hours=1))
+    unit_actions.accept_matter(number=a, by=world.unit, now=later(hours=1))
     day = to_local_date(later(days=3))
-    answering.make_commitment(number=a, what="换灯", due=day, by=world.unit, now=later(hours=1))
+    unit_actions.make_commitment(number=a, what="换灯", due=day, by=world.unit, now=later(hours=1))
     before = Matter.objects.get(thread__number=a)
-    joining.merge_matters(number=a, into=b, by=world.worker, now=later(hours=2), reason="同一盏")
-    back = joining.unmerge_matter(number=a, by=world.worker, now=later(hours=3), reason="不是")
+    linking.merge_matters(number=a, into=b, by=world.worker, now=later(hours=2), reason="同一盏")
+    back = linking.unmerge_matter(number=a, by=world.worker, now=later(hours=3), reason="不是")
     assert (back.phase, back.due_at) == (Phase.PROMISED, before.due_at)
     promise = Commitment.objects.get()
-    answering.deliver_commitment(
+    unit_actions.deliver_commitment(
         number=a, commitment=promise.uuid, text="好了", photos=[Photo(photo())], by=world.unit, now=later(hours=4)
     )
     assert Matter.objects.get(thread__number=a).phase == Phase.DONE
@@ -252,14 +252,14 @@ def test_a_voice_taken_out_meanwhile_stays_out_and_a_chain_of_merges_opens_from_
     a, extra, b, c = (heard(world, f"第{n}盏灯").voice.thread.number for n in range(4))
     for number in (a, b, c):
         opened(world, number)
-    joining.link_voice_to_matter(voice=extra, matter=a, by=world.worker, now=later(hours=2), reason="")
-    joining.merge_matters(number=a, into=b, by=world.worker, now=later(hours=3), reason="同一件")
-    joining.unlink_voice_from_matter(voice=extra, matter=b, by=world.worker, now=later(hours=4), reason="不是")
-    joining.merge_matters(number=b, into=c, by=world.worker, now=later(hours=5), reason="同一件")
+    linking.link_voice_to_matter(voice=extra, matter=a, by=world.worker, now=later(hours=2), reason="")
+    linking.merge_matters(number=a, into=b, by=world.worker, now=later(hours=3), reason="同一件")
+    linking.unlink_voice_from_matter(voice=extra, matter=b, by=world.worker, now=later(hours=4), reason="不是")
+    linking.merge_matters(number=b, into=c, by=world.worker, now=later(hours=5), reason="同一件")
     with pytest.raises(Refusal, match=f"请先把 {b} 分开"):
-        joining.unmerge_matter(number=a, by=world.worker, now=later(hours=6), reason="不是")
-    joining.unmerge_matter(number=b, by=world.worker, now=later(hours=6), reason="不是")
-    joining.unmerge_matter(number=a, by=world.worker, now=later(hours=7), reason="不是")
+        linking.unmerge_matter(number=a, by=world.worker, now=later(hours=6), reason="不是")
+    linking.unmerge_matter(number=b, by=world.worker, now=later(hours=6), reason="不是")
+    linking.unmerge_matter(number=a, by=world.worker, now=later(hours=7), reason="不是")
     assert [Matter.objects.get(thread__number=n).voice_count for n in (a, b, c)] == [1, 1, 1]
     assert Voice.objects.get(thread__number=extra).state == "waiting"
     assert clean()
@@ -368,7 +368,7 @@ def test_a_resident_joins_her_own_voice_to_what_is_being_worked_on(world: World)
     assert f"归在 {number}" in done
     own.refresh_from_db()
     assert own.state == "linked"
-    assert own.links.get().reason == joining.SELF_LINK_REASON
+    assert own.links.get().reason == linking.SELF_LINK_REASON
     assert clean()
 
 
@@ -378,8 +378,8 @@ def test_nobody_joins_what_is_done_or_elsewhere(world: World) -> None:
     here, there = heard(world), heard(world, place=world.yx, by=world.clerk)
     mine = Viewer(slips=frozenset({here.voice.thread.number, there.voice.thread.number}))
     with pytest.raises(Refusal, match="别的社区"):
-        joining.link_own_voice(voice=there.voice.thread.number, matter=number, by=mine, now=later(hours=3))
+        linking.link_own_voice(voice=there.voice.thread.number, matter=number, by=mine, now=later(hours=3))
     delivered(world, number)
     with pytest.raises(Refusal, match="办完或者了结"):
-        joining.link_own_voice(voice=here.voice.thread.number, matter=number, by=mine, now=NOON + timedelta(days=1))
+        linking.link_own_voice(voice=here.voice.thread.number, matter=number, by=mine, now=NOON + timedelta(days=1))
     assert clean()

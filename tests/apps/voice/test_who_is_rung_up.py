@@ -6,11 +6,11 @@ import pytest
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.voice.actions import answering, joining
+from mulin.apps.voice.actions import linking, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Voice
 from mulin.core.notifications.models import Notification
-from mulin.core.people.actions.moving import record_departure, undo_departure
+from mulin.core.people.actions.moves import record_departure, undo_departure
 from tests.apps.care.town import by_card
 from tests.apps.reports.briefs import a_matter
 from tests.apps.voice.test_main_job import heard
@@ -26,7 +26,7 @@ def names(client: Client) -> str:
 
 def test_who_died_is_not_asked_for_her_judgement_until_it_is_taken_back(world: World) -> None:
     number = a_matter(world, "三幢门口台阶坏了", Speaker(person=world.wang))
-    answering.explain_cannot_be_done(number=number, text="等拆迁", ground="征收公告", by=world.unit, now=NOON)
+    unit_actions.explain_cannot_be_done(number=number, text="等拆迁", ground="征收公告", by=world.unit, now=NOON)
     caller = signed_in("callback", "callback", world.street)
     assert "王桂芳" in names(caller)
     record_departure(person=world.wang, by=world.worker, now=NOON)
@@ -41,7 +41,7 @@ def test_who_died_is_not_asked_for_her_judgement_until_it_is_taken_back(world: W
 
 def test_nor_is_she_when_she_spoke_without_her_card(world: World) -> None:
     number = a_matter(world, "三幢门口台阶坏了", Speaker(name="王桂芳", phone=f"+86 {world.wang.phone}"))
-    answering.explain_cannot_be_done(number=number, text="等拆迁", ground="征收公告", by=world.unit, now=NOON)
+    unit_actions.explain_cannot_be_done(number=number, text="等拆迁", ground="征收公告", by=world.unit, now=NOON)
     caller, worker = signed_in("callback", "callback", world.street), signed_in("gh-worker", "worker", world.gh)
     assert "王桂芳" in names(caller)
     assert "王桂芳" in worker.get("/desk/told/").text
@@ -59,13 +59,15 @@ def test_news_reaches_her_once_however_she_wrote_name_and_number(world: World) -
         ("钱小四", "13900001111"),
     ):
         said = heard(world, speaker=Speaker(name=name, phone=phone)).voice.thread.number
-        joining.link_voice_to_matter(voice=said, matter=number, by=world.worker, now=NOON)
-    answering.reply_to_evaluation(number=number, text="下周来看", by=world.unit, now=NOON)
+        linking.link_voice_to_matter(voice=said, matter=number, by=world.worker, now=NOON)
+    unit_actions.reply_to_evaluation(number=number, text="下周来看", by=world.unit, now=NOON)
     assert Notification.objects.filter(text__contains="下周来看").count() == 3
 
 
 def test_who_is_asked_about_an_explanation_reads_what_her_answer_stands_for(world: World) -> None:
     number = a_matter(world, "三幢门口台阶坏了", Speaker(person=world.wang))
-    answering.explain_cannot_be_done(number=number, text="等拆迁", ground="征收公告", by=world.unit, now=timezone.now())
+    unit_actions.explain_cannot_be_done(
+        number=number, text="等拆迁", ground="征收公告", by=world.unit, now=timezone.now()
+    )
     assert "接受这个说明" in signed_in("callback", "callback", world.street).get(f"/desk/judge/{number}/").text
     assert "接受这个说明" in by_card(world.wang).get(f"/slip/{number}/").text

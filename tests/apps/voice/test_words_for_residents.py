@@ -9,7 +9,7 @@ import pytest
 from django.test import Client
 from django.urls import reverse
 
-from mulin.apps.voice.actions import answering
+from mulin.apps.voice.actions import unit_actions
 from tests.apps.voice.test_matter_list import deliver, open_matter
 from tests.browsers import signed_in
 from tests.pages import samples
@@ -21,7 +21,9 @@ STAFF_WORDS = re.compile(r".{0,10}(?:诉求|工单|派单).{0,10}")
 
 def test_public_pages_never_use_the_words_of_the_staff(world: World, client: Client) -> None:
     number = open_matter(world, "楼道灯坏了", NOON, world.property)
-    answering.make_commitment(number=number, what="换灯", due=NOON.date() + timedelta(days=1), by=world.unit, now=NOON)
+    unit_actions.make_commitment(
+        number=number, what="换灯", due=NOON.date() + timedelta(days=1), by=world.unit, now=NOON
+    )
     deliver(world, number, "换灯", NOON)
     assert STAFF_WORDS.search(signed_in("gh-worker", "worker", world.gh).get(f"/desk/matter/{number}/").text)
 

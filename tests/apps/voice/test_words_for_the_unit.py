@@ -10,9 +10,9 @@ from django.http import HttpResponse
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.voice.actions import answering, intake, judging, matters, whereabouts
+from mulin.apps.voice.actions import evaluations, intake, location, matters, unit_actions
+from mulin.apps.voice.actions.location import ProblemLocation
 from mulin.apps.voice.actions.photos import Photo
-from mulin.apps.voice.actions.whereabouts import ProblemLocation
 from mulin.apps.voice.models import Commitment, Correction, Evaluation, Matter, Voice
 from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
 from mulin.core.records import checks
@@ -35,7 +35,7 @@ def pictures(number: int) -> list[Photo]:
 def judged(world: World, number: str, **more: object) -> Matter:
     slip = holder_of(intake.Receipt(Voice.objects.get(thread__number=number), ""))
     given = {"heard": True, "solved": False, "satisfied": 2, "how": "slip", "comment": REASON, **more}
-    return judging.record_evaluation(voice=number, by=slip, now=later(hours=5), **given)  # type: ignore[arg-type]
+    return evaluations.record_evaluation(voice=number, by=slip, now=later(hours=5), **given)  # type: ignore[arg-type]
 
 
 def unit_page(world: World, number: str) -> str:
@@ -109,7 +109,7 @@ def test_broken_again_is_read_by_the_unit_and_goes_with_her_words(world: World) 
     opened(world, number)
     delivered(world, number)
     judged(world, number, solved=True, comment="")
-    judging.reopen_closed_matter(voice=number, text=AGAIN, for_unit=True, by=holder_of(slip), now=later(days=3))
+    evaluations.reopen_closed_matter(voice=number, text=AGAIN, for_unit=True, by=holder_of(slip), now=later(days=3))
     assert unit_page(world, number).index(AGAIN) < unit_page(world, number).index("基本信息")
     intake.withdraw_voice(number=number, by=holder_of(slip), now=later(days=4), forget=True)
     assert AGAIN not in unit_page(world, number)
@@ -130,8 +130,8 @@ def test_no_public_text_names_the_door_of_whoever_spoke(world: World) -> None:
             opened(world, number, **words)
     opened(world, number, title="3 幢 202 门口漏水", where="3 幢二楼")
     with pytest.raises(Refusal, match="不能写反映人的门牌"):
-        answering.report_matter_progress(number=number, text="3幢201修好了", by=world.unit, now=later(hours=2))
-    answering.report_matter_progress(
+        unit_actions.report_matter_progress(number=number, text="3幢201修好了", by=world.unit, now=later(hours=2))
+    unit_actions.report_matter_progress(
         number=number, text="3 幢修好了，2026-3-201 号单", by=world.unit, now=later(hours=2)
     )
     assert "3 幢二楼" in Client().get(f"/t/{number}/").content.decode()
@@ -146,7 +146,7 @@ def test_another_community_takes_a_voice_over_with_its_number_and_clock(world: W
     )
     number, due = slip.voice.thread.number, slip.voice.due_at
     with pytest.raises(Refusal, match="另一个社区"):
-        whereabouts.transfer_voice_to_community(
+        location.transfer_voice_to_community(
             number=number, community=world.gh, text="", by=world.worker, now=later(hours=1)
         )
     worker = signed_in("gh-worker", "worker", world.gh)
@@ -176,9 +176,7 @@ def test_a_worker_writes_down_where_it_is_for_whoever_goes_there(world: World) -
     number = heard(world).voice.thread.number
     opened(world, number)
     assert "没有写明" in unit_page(world, number)
-    whereabouts.set_voice_location(
-        number=number, text="厨房水槽下面", at_home=True, by=world.worker, now=later(hours=2)
-    )
+    location.set_voice_location(number=number, text="厨房水槽下面", at_home=True, by=world.worker, now=later(hours=2))
     page = unit_page(world, number)
     assert "厨房水槽下面" in page
     assert "3 幢 201" in page, "she agreed"
@@ -187,7 +185,7 @@ def test_a_worker_writes_down_where_it_is_for_whoever_goes_there(world: World) -
 
 
 def test_her_own_door_typed_as_the_place_is_not_said_to_be_hers(world: World) -> None:
-    where = whereabouts.parse_problem_location("3-201 门口", home=world.door)
+    where = location.parse_problem_location("3-201 门口", home=world.door)
     number = heard(world, where=where).voice.thread.number
     prefilled = signed_in("gh-worker", "worker", world.gh).get(f"/desk/voice/{number}/?do=open").content.decode()
     assert 'name="where" value="3 幢"' in prefilled
@@ -224,9 +222,9 @@ def test_a_judgement_is_for_one_matter_and_its_photos_too(world: World) -> None:
     number = heard(world).voice.thread.number
     opened(world, number)
     due = to_local_date(timezone.now()) + timedelta(days=2)
-    answering.make_commitment(number=number, what="换灯", due=due, by=world.unit, now=timezone.now())
+    unit_actions.make_commitment(number=number, what="换灯", due=due, by=world.unit, now=timezone.now())
     promise = Commitment.objects.get()
-    answering.deliver_commitment(
+    unit_actions.deliver_commitment(
         number=number, commitment=promise.uuid, text="好了", photos=pictures(1), by=world.unit, now=timezone.now()
     )
     her = Client()

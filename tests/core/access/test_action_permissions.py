@@ -7,23 +7,32 @@ from datetime import timedelta
 from functools import partial
 
 from mulin.core.access import actions
-from mulin.core.access.actions import grids, logins, looks, saved_views, sentences, slips, tasks, wrong_person
+from mulin.core.access.actions import (
+    access_log,
+    grids,
+    initial_passwords,
+    logins,
+    saved_phrases,
+    saved_views,
+    tasks,
+    wrong_person,
+)
 from mulin.core.access.models import ApiKey, Login
 from mulin.core.gate import Viewer
 from mulin.core.people.actions import create_data_request, record_consent
-from mulin.core.records import owed
+from mulin.core.records import tasks as records_tasks
 from tests.actions.lines import Open, Step
 from tests.actions.scene import Scene, who_may
 
 STEWARD = "access.manage"
 BOTH_PLACES = "access.manage and access.manage elsewhere"
 UNCHECKED = {
-    looks.write_access_log_rows: Open("it only writes down that the caller looked"),
+    access_log.write_access_log_rows: Open("it only writes down that the caller looked"),
     wrong_person.record_person_correction: Step(wrong_person.move_consent),
     saved_views.create_saved_view: Open("it changes only the caller's own views"),
     saved_views.delete_saved_view: Open("it changes only the caller's own views"),
-    sentences.add_saved_phrase: Open("it changes only the caller's own login"),
-    sentences.delete_saved_phrase: Open("it changes only the caller's own login"),
+    saved_phrases.add_saved_phrase: Open("it changes only the caller's own login"),
+    saved_phrases.delete_saved_phrase: Open("it changes only the caller's own login"),
 }
 
 
@@ -36,7 +45,7 @@ def open_login(s: Scene, username: str) -> Login:
         actions.create_staff_login: STEWARD,
         actions.create_unit_login: STEWARD,
         actions.issue_initial_password: STEWARD,
-        slips.issue_initial_passwords: STEWARD,
+        initial_passwords.issue_initial_passwords: STEWARD,
         actions.set_password: "owner",
         actions.link_login_to_resident: STEWARD,
         actions.reset_second_factor: STEWARD,
@@ -55,7 +64,7 @@ def test_logins_and_roles(s: Scene) -> None:
     owner = s.party("owner", Viewer(ref=f"login:{login.uuid}"))
     unit = do(actions.create_unit_login, username="wuye", display_name="物业", group=s.world.property)
     do(actions.issue_initial_password, login)
-    do(slips.issue_initial_passwords, [unit])
+    do(initial_passwords.issue_initial_passwords, [unit])
     do(actions.set_password, login, password="桂花开了 long enough 9", by=owner)
     do(actions.link_login_to_resident, login, person=s.world.li)
     do(
@@ -105,7 +114,7 @@ def test_cards_and_standing_in(s: Scene) -> None:
 
     create_data_request(person=wang, kind="copy", proof="known", by=s.worker, now=s.now)
     s.wait(days=15)
-    task = next(task for task in owed.list_open_tasks(s.worker, now=s.now) if task.kind.whose == "anyone")
+    task = next(task for task in records_tasks.list_open_tasks(s.worker, now=s.now) if task.kind.whose == "anyone")
     do(tasks.claim_or_release_tasks, tokens=[f"{task.kind.name} {task.key}"], taking=True)
 
     absent, other = open_login(s, "absent"), open_login(s, "other")

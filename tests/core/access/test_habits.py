@@ -6,7 +6,7 @@ import pytest
 from django.contrib.auth.password_validation import validate_password
 from django.core.exceptions import ValidationError
 
-from mulin.core.access.habits import PHRASES, is_predictable_password
+from mulin.core.access.password_validation import PHRASES, is_predictable_password
 
 
 @pytest.mark.parametrize(

@@ -9,7 +9,7 @@ from datetime import timedelta
 import pytest
 from django.db import connection
 
-from mulin.core.access import limits
+from mulin.core.access import rate_limits
 from mulin.core.access.models import Attempt
 
 WINDOW = timedelta(minutes=15)
@@ -17,32 +17,34 @@ WINDOW = timedelta(minutes=15)
 
 @pytest.mark.django_db
 def test_exactly_so_many_tries_pass_and_a_new_window_opens(now):
-    tries = [limits.consume_attempt("card:1.2.3.4", limit=3, window=WINDOW, now=now) for _ in range(5)]
+    tries = [rate_limits.consume_attempt("card:1.2.3.4", limit=3, window=WINDOW, now=now) for _ in range(5)]
     assert tries == [True, True, True, False, False]
-    assert limits.consume_attempt("card:5.6.7.8", limit=3, window=WINDOW, now=now)
-    assert not limits.consume_attempt("card:1.2.3.4", limit=3, window=WINDOW, now=now + WINDOW - timedelta(seconds=1))
-    later = [limits.consume_attempt("card:1.2.3.4", limit=3, window=WINDOW, now=now + WINDOW) for _ in range(4)]
+    assert rate_limits.consume_attempt("card:5.6.7.8", limit=3, window=WINDOW, now=now)
+    assert not rate_limits.consume_attempt(
+        "card:1.2.3.4", limit=3, window=WINDOW, now=now + WINDOW - timedelta(seconds=1)
+    )
+    later = [rate_limits.consume_attempt("card:1.2.3.4", limit=3, window=WINDOW, now=now + WINDOW) for _ in range(4)]
     assert later == [True, True, True, False]
 
 
 @pytest.mark.django_db
 def test_a_limit_of_none_lets_nobody_in(now):
-    assert not limits.consume_attempt("post:x", limit=0, window=WINDOW, now=now)
+    assert not rate_limits.consume_attempt("post:x", limit=0, window=WINDOW, now=now)
 
 
 @pytest.mark.django_db
 def test_a_success_forgets_and_old_windows_are_swept(now):
-    limits.consume_attempt("a:1", limit=1, window=WINDOW, now=now)
-    limits.reset_rate_limit("a:1")
-    assert limits.consume_attempt("a:1", limit=1, window=WINDOW, now=now)
-    limits.consume_attempt("b:1", limit=1, window=2 * WINDOW, now=now)
-    assert limits.delete_expired_rate_limits(now=now + WINDOW) == 1
+    rate_limits.consume_attempt("a:1", limit=1, window=WINDOW, now=now)
+    rate_limits.reset_rate_limit("a:1")
+    assert rate_limits.consume_attempt("a:1", limit=1, window=WINDOW, now=now)
+    rate_limits.consume_attempt("b:1", limit=1, window=2 * WINDOW, now=now)
+    assert rate_limits.delete_expired_rate_limits(now=now + WINDOW) == 1
     assert Attempt.objects.count() == 1
 
 
 @pytest.mark.django_db
 def test_neither_name_nor_address_is_stored(now):
-    limits.consume_attempt("password:xiaoli@203.0.113.9", limit=3, window=WINDOW, now=now)
+    rate_limits.consume_attempt("password:xiaoli@203.0.113.9", limit=3, window=WINDOW, now=now)
     stored = Attempt.objects.get().bucket
     assert stored.startswith("password:")
     assert "xiaoli" not in stored
@@ -94,4 +96,4 @@ def test_two_server_processes_share_one_counter():
 def test_without_https_only_a_proxy_on_this_machine_names_the_visitor(peer: str, counted: str, rf, settings) -> None:
     settings.PRODUCTION, settings.SECURE_PROXY_SSL_HEADER = True, None
     request = rf.get("/", REMOTE_ADDR=peer, headers={"X-Forwarded-For": "192.0.2.1, 192.0.2.7"})
-    assert limits.get_client_ip(request) == counted
+    assert rate_limits.get_client_ip(request) == counted

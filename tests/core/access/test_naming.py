@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.access.models import Login
-from mulin.core.access.naming import get_public_actor_names
 from tests.core.nouns import build, client
 
 

@@ -10,8 +10,8 @@ from django.urls import URLPattern, reverse
 from django.utils import timezone
 
 from mulin.core.access import actions, urls
+from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.access.models import Login
-from mulin.core.access.naming import get_public_actor_names
 from mulin.core.access.queries import list_login_refs
 from mulin.core.gate import SYSTEM
 from tests import browsers

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date
 from functools import partial
 
-from mulin.core.groups import actions, mistaken
+from mulin.core.groups import actions, undoing
 from tests.actions.scene import Scene, who_may
 
 EDITOR = "places.edit"
@@ -22,8 +22,8 @@ EDITOR = "places.edit"
         actions.appoint_without_overlap: EDITOR,
         actions.delete_mistaken_office: EDITOR,
         actions.dissolve_group: EDITOR,
-        mistaken.reopen_group: EDITOR,
-        mistaken.delete_unused_groups: EDITOR,
+        undoing.reopen_group: EDITOR,
+        undoing.delete_unused_groups: EDITOR,
     }
 )
 def test_a_group(s: Scene) -> None:
@@ -38,5 +38,5 @@ def test_a_group(s: Scene) -> None:
     do(actions.delete_mistaken_office, office=given)
     do(actions.end_office, office=office)
     do(actions.dissolve_group, group=group)
-    do(mistaken.reopen_group, group=group)
-    do(mistaken.delete_unused_groups, groups=[group])
+    do(undoing.reopen_group, group=group)
+    do(undoing.delete_unused_groups, groups=[group])

@@ -14,7 +14,7 @@ from django.utils.translation import gettext
 
 from mulin.core import jobs
 from mulin.core.gate import SYSTEM, Grant, Viewer
-from mulin.core.jobs import asking, queries, work
+from mulin.core.jobs import queries, queueing, work
 from mulin.core.jobs.kinds import list_job_counters
 from mulin.core.jobs.models import Job, State
 from mulin.core.jobs.running import claim_next_job, compute_retry_delay, run_next_job
@@ -290,10 +290,10 @@ def test_the_operator_lets_a_job_that_was_given_up_go_on() -> None:
     assert claim_next_job(clock()) is None
     operator = Viewer(ref="login:1", grants=(Grant("system.run"),))
     with pytest.raises(Http404):
-        asking.retry_failed_job(job, by=Viewer(ref="login:2"), now=clock())
-    asking.retry_failed_job(job, by=operator, now=clock())
+        queueing.retry_failed_job(job, by=Viewer(ref="login:2"), now=clock())
+    queueing.retry_failed_job(job, by=operator, now=clock())
     with pytest.raises(Refusal):
-        asking.retry_failed_job(job, by=operator, now=clock())
+        queueing.retry_failed_job(job, by=operator, now=clock())
     done = run_next_job(clock)
     assert done is not None
     assert (done.state, counted()) == (State.DONE, [1] * 3)
@@ -326,8 +326,8 @@ def test_jobs_that_ended_long_ago_are_forgotten() -> None:
     ask(1)
     run_next_job(clock)
     ask(1)
-    assert asking.delete_old_jobs(now=clock() + timedelta(days=89)) == 0
-    assert asking.delete_old_jobs(now=clock() + timedelta(days=91)) == 1
+    assert queueing.delete_old_jobs(now=clock() + timedelta(days=89)) == 0
+    assert queueing.delete_old_jobs(now=clock() + timedelta(days=91)) == 1
     assert [job.state for job in Job.objects.all()] == [State.WAITING]
 
 
@@ -341,8 +341,8 @@ def test_jobs_of_a_clock_that_ran_ahead_do_not_wait_for_the_day_it_showed() -> N
     jobs.enqueue_job(KIND, by=SYSTEM, now=clock(), facts={"rows": 1})
     clock.forward(days=-400)
     assert run_next_job(clock) is None
-    assert asking.reset_far_future_jobs(now=clock()) == 2
-    assert asking.reset_far_future_jobs(now=clock()) == 0
+    assert queueing.reset_far_future_jobs(now=clock()) == 2
+    assert queueing.reset_far_future_jobs(now=clock()) == 0
     assert run_next_job(clock) is not None
     assert run_next_job(clock) is None, "a worker that lives has time to say so"
     clock.forward(minutes=6)

@@ -7,10 +7,10 @@ import pytest
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings import actions
 from mulin.core.meetings.models import Invitation
-from mulin.core.notifications import following, watching
+from mulin.core.notifications import arrangement_checks, following
 from mulin.core.people.actions import record_departure, undo_departure
 from mulin.core.places.models import Facility, FormerHours
-from mulin.core.records import owed
+from mulin.core.records import tasks as records_tasks
 from mulin.core.refusals import Refusal
 from tests.apps.culture.classes import at, room
 from tests.calls import ring
@@ -34,13 +34,13 @@ def meeting(world):
 def test_who_comes_hears_that_the_room_is_closed_and_that_it_is_open_again(world, meeting):
     following.follow_thread(thread=meeting.thread, person=world.wang, by=world.worker, now=at(0, 10), comes=True)
     Facility.objects.update(ends_on=at(0, 12).date())
-    watching.check_arrangements(now=at(1, 9))
-    assert [task.text for task in owed.list_open_tasks(world.clerk, now=at(1, 9), only="meetings.setback")] == [
-        "停车 · 场地已停用"
-    ]
+    arrangement_checks.check_arrangements(now=at(1, 9))
+    assert [
+        task.text for task in records_tasks.list_open_tasks(world.clerk, now=at(1, 9), only="meetings.setback")
+    ] == ["停车 · 场地已停用"]
     assert ring(world.wang, at(1, 9)) == ["“停车”原定的活动室停用了。请先别去，社区定好地方再通知您。"]
     Facility.objects.update(ends_on=None)
-    watching.check_arrangements(now=at(2, 9))
+    arrangement_checks.check_arrangements(now=at(2, 9))
     assert ring(world.wang, at(2, 9)) == ["活动室又能用了，“停车”照常在那里开。"]
 
 
@@ -48,7 +48,7 @@ def test_who_comes_hears_that_the_room_is_no_longer_open_at_that_time(world, mee
     following.follow_thread(thread=meeting.thread, person=world.wang, by=world.worker, now=at(0, 10), comes=True)
     FormerHours.objects.create(facility=Facility.objects.get(), hours="", replaced_at=at(0, 12))
     Facility.objects.update(hours="08:00-12:00")
-    watching.check_arrangements(now=at(1, 9))
+    arrangement_checks.check_arrangements(now=at(1, 9))
     assert ring(world.wang, at(1, 9)) == [
         "“停车”：活动室的开放时间改了，原定的时间可能不开门。去以前请先打电话问社区。"
     ]
@@ -59,7 +59,7 @@ def test_who_comes_hears_that_the_room_is_no_longer_open_at_that_time(world, mee
 )
 def test_the_convenor_is_asked_to_take_somebody_who_is_gone_off_the_roll(world, meeting, capacity, died, asked):
     def tasks():
-        return [task.text for task in owed.list_open_tasks(world.clerk, now=at(1, 9), only="meetings.gone")]
+        return [task.text for task in records_tasks.list_open_tasks(world.clerk, now=at(1, 9), only="meetings.gone")]
 
     how = {"by": SYSTEM, "now": at(0, 10)}
     lines = [actions.NewRollLine(capacity, one) for one in (world.wang, world.li)]

@@ -7,7 +7,7 @@ import pytest
 
 from mulin.core.meetings.rules import RollLineState, list_action_violations
 from mulin.core.meetings.rules.composition import list_call_violations, list_roll_violations
-from mulin.core.meetings.rules.usual import SHIPPED
+from mulin.core.meetings.rules.shipped_procedures import SHIPPED
 from tests.core.meetings.procedures import START, meeting
 
 

@@ -7,9 +7,9 @@ from uuid import uuid4
 import pytest
 
 from mulin.apps.deliberation import actions as room
+from mulin.apps.deliberation.queries.attendees import get_attendee_by_name, list_room_attendees
 from mulin.apps.deliberation.queries.room import load_room_state
-from mulin.apps.deliberation.queries.sitters import get_attendee_by_name, list_room_attendees
-from mulin.apps.deliberation.rules.counting import find_vote_invalidity
+from mulin.apps.deliberation.rules.vote_counts import find_vote_invalidity
 from mulin.apps.voice.actions import intake, matters
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.meetings import actions, queries

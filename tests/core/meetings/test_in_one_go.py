@@ -12,7 +12,7 @@ from django.test.utils import CaptureQueriesContext
 from mulin.core.gate import ANONYMOUS
 from mulin.core.meetings import actions, queries
 from mulin.core.meetings.actions import AlreadyThere, SignInLine
-from mulin.core.meetings.actions.door import Namesake
+from mulin.core.meetings.actions.seating import Namesake
 from mulin.core.meetings.models import Attendance
 from mulin.core.records import checks
 from mulin.core.records.models import Entry

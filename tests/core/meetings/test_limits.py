@@ -5,8 +5,12 @@ from dataclasses import replace
 import pytest
 
 from mulin.core.meetings.rules import Share
-from mulin.core.meetings.rules.limits import is_laxer_than_law, is_laxer_than_subdistrict, is_notice_period_statutory
-from mulin.core.meetings.rules.usual import SHIPPED
+from mulin.core.meetings.rules.legal_limits import (
+    is_laxer_than_law,
+    is_laxer_than_subdistrict,
+    is_notice_period_statutory,
+)
+from mulin.core.meetings.rules.shipped_procedures import SHIPPED
 
 
 @pytest.mark.parametrize(

@@ -3,7 +3,7 @@ from datetime import timedelta
 import pytest
 from django.http import Http404
 
-from mulin.core import events, publishing
+from mulin.core import event_bus, events
 from mulin.core.events import MeetingDecided, MeetingWanted
 from mulin.core.gate import ANONYMOUS, SYSTEM
 from mulin.core.groups.models import Group
@@ -20,7 +20,7 @@ from mulin.core.meetings.actions import (
     sign_in_attendee,
     sign_out_attendee,
 )  # fmt: skip
-from mulin.core.meetings.actions.calling import compute_meeting_version
+from mulin.core.meetings.actions.scheduling import compute_meeting_version
 from mulin.core.meetings.models import AgendaItem, Attendance, Meeting
 from mulin.core.people.actions import add_person
 from mulin.core.records import checks
@@ -59,7 +59,7 @@ def matter(town):
 def heard():
     """What meetings tell the others."""
     told = []
-    with publishing._handlers.override({MeetingDecided: (told.append,)}):
+    with event_bus._handlers.override({MeetingDecided: (told.append,)}):
         yield told
 
 
@@ -164,7 +164,7 @@ def test_a_handler_that_fails_undoes_the_decision(town, matter):
     def broken(event):
         raise RuntimeError
 
-    with publishing._handlers.override({MeetingDecided: (broken,)}):
+    with event_bus._handlers.override({MeetingDecided: (broken,)}):
         number = called(town, matter)
         sign_in_attendee(number=number, office=town.head, by=town.secretary, now=START)
         before = Entry.objects.count()

@@ -2,7 +2,7 @@
 
 from mulin.core.groups.models import Office
 from mulin.core.meetings.models import Attendance, Invitation, Listed, Meeting, Objection
-from mulin.core.meetings.queries.standing import list_visible_roll
+from mulin.core.meetings.queries.compliance import list_visible_roll
 from tests.access.tables import access_table
 
 

@@ -8,11 +8,11 @@ from mulin.apps.nearby.actions.facilities import close_facility
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings import actions
 from mulin.core.meetings.models import Listed
-from mulin.core.notifications import following, watching
+from mulin.core.notifications import arrangement_checks, following
 from mulin.core.notifications.models import Notification
 from mulin.core.people.actions.merging import merge_people
-from mulin.core.people.erasing import erase_person
-from mulin.core.records import checks, owed
+from mulin.core.people.erasure import erase_person
+from mulin.core.records import checks, tasks
 from tests.apps.culture.classes import at, room
 from tests.browsers import signed_in
 from tests.calls import read_call_list, ring, ring_everybody, waiting_for
@@ -50,7 +50,7 @@ def test_somebody_unregistered_is_a_guest_who_hears_of_another_room(world, how):
     assert "在活动室开" in ring(ma, at(0, 10))[0]
     actions.call_meeting(starts_at=at(9, 14), room="食堂", **how)
     assert "在食堂开" in ring(ma, at(0, 11))[0]
-    assert len(owed.list_open_tasks(world.worker, now=at(0, 11), only="notifications.unreachable")) == 1
+    assert len(tasks.list_open_tasks(world.worker, now=at(0, 11), only="notifications.unreachable")) == 1
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -95,7 +95,7 @@ def test_a_bare_name_is_a_task_for_the_call_and_for_each_change(world, how):
     assert [name for name, _words in read_call_list(world.worker, at(0, 10))] == ["王桂芳"]
     actions.call_meeting(starts_at=at(9, 14), room="食堂", **how)
     assert "在食堂开" in dict(read_call_list(world.worker, at(0, 10)))["马兰"]
-    assert len(owed.list_open_tasks(world.worker, now=at(0, 10), only="notifications.unreachable")) == 1
+    assert len(tasks.list_open_tasks(world.worker, now=at(0, 10), only="notifications.unreachable")) == 1
     actions.cancel_meeting(reason="停电", **how)
     assert "停电" in dict(read_call_list(world.worker, at(0, 10)))["马兰"]
     assert list(checks.run_integrity_checks()) == []
@@ -127,7 +127,7 @@ def test_a_bare_name_is_warned_of_a_closed_room(world, how):
     ring_everybody(at(0, 9))
     close_facility(facility=hall, by=SYSTEM, now=at(0, 10))
     for _tick in range(2):
-        watching.check_arrangements(now=at(0, 10))
+        arrangement_checks.check_arrangements(now=at(0, 10))
     warning = "“停车”原定的议事厅停用了。请先别去，社区定好地方再通知您。"
     assert read_call_list(world.worker, at(0, 10)) == [("马兰", warning)]
     assert Notification.objects.filter(text=warning).count() == 1

@@ -3,7 +3,7 @@ from dataclasses import replace
 import pytest
 
 from mulin.core.meetings.rules import ChannelCount, MotionTally, Share, compute_motion_verdict
-from mulin.core.meetings.rules.usual import SHIPPED
+from mulin.core.meetings.rules.shipped_procedures import SHIPPED
 from mulin.core.refusals import Refusal
 from tests.core.meetings.procedures import COUNCIL
 

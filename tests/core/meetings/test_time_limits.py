@@ -6,8 +6,8 @@ from datetime import UTC, date, datetime, timedelta
 import pytest
 
 from mulin.core.meetings import projection
-from mulin.core.meetings.actions import reckoning
-from mulin.core.meetings.queries.preparing import compute_earliest_meeting_day
+from mulin.core.meetings.actions import deadlines
+from mulin.core.meetings.queries.preparation import compute_earliest_meeting_day
 from mulin.core.meetings.rules import (
     AdjournedSitting,
     AgendaItemState,
@@ -20,7 +20,7 @@ from mulin.core.meetings.rules import (
     describe_short_notice_period,
     list_action_violations,
 )
-from mulin.core.meetings.rules.asking import is_in_session
+from mulin.core.meetings.rules.preconditions import is_in_session
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 from tests.core.meetings.procedures import COUNCIL, START, left, meeting, minutes
@@ -299,12 +299,12 @@ def test_minutes_are_late_from_the_day_after_their_last():
 
 def test_days_are_reckoned_from_the_day_on_the_wall():
     procedure = replace(COUNCIL, material_days=2, summary_days=7, posting_days=15)
-    assert reckoning.compute_material_deadline(procedure, AFTER_MIDNIGHT) == "2026-11-22"
-    assert reckoning.compute_minutes_deadline(procedure, AFTER_MIDNIGHT) == "2026-12-01"
-    assert reckoning.compute_posting_period_end(procedure, AFTER_MIDNIGHT) == date(2026, 12, 9)
+    assert deadlines.compute_material_deadline(procedure, AFTER_MIDNIGHT) == "2026-11-22"
+    assert deadlines.compute_minutes_deadline(procedure, AFTER_MIDNIGHT) == "2026-12-01"
+    assert deadlines.compute_posting_period_end(procedure, AFTER_MIDNIGHT) == date(2026, 12, 9)
     assert (
-        reckoning.compute_material_deadline(COUNCIL, START),
-        reckoning.compute_minutes_deadline(COUNCIL, START),
+        deadlines.compute_material_deadline(COUNCIL, START),
+        deadlines.compute_minutes_deadline(COUNCIL, START),
     ) == ("", "")
     assert compute_earliest_meeting_day(COUNCIL, now=AFTER_MIDNIGHT) == date(2026, 11, 27)
     assert compute_earliest_meeting_day(replace(COUNCIL, notice_days=0), now=START) is None

@@ -10,7 +10,7 @@ from mulin.core.meetings.rules import (
     Procedure,
     RollLineState,
     Share,
-    claims,
+    app_event_types,
     deserialize_procedure,
     list_action_violations,
     register_event_types,
@@ -132,7 +132,7 @@ def test_a_procedure_is_read_again_from_its_facts():
     assert HEARING.source("notice_days") == "local"
 
 
-@claims._claimed.override()
+@app_event_types._claimed.override()
 def test_a_verb_belongs_to_one_app_and_never_to_two():
     register_event_types(["sung"], "choir")
     register_event_types(["sung"], "choir")

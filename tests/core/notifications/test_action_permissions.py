@@ -7,7 +7,7 @@ from unittest.mock import patch
 
 from mulin.apps.care.actions import emergency, follow_ups, notices, visits
 from mulin.core.meetings.actions import create_meeting
-from mulin.core.notifications import actions, appointments, following, personal, ports, watching
+from mulin.core.notifications import actions, appointments, arrangement_checks, backends, following, private_notices
 from mulin.core.notifications.models import Channel, Notification, Setback
 from tests.actions.lines import Step
 from tests.actions.scene import Scene, who_may
@@ -16,8 +16,8 @@ EDITOR_OR_HERSELF = "people.edit or herself"
 UNCHECKED = {
     actions.close_pending_notifications: Step(emergency.review_emergency_access),
     appointments.announce_date_changes: Step(visits.plan_visit, through=notices),
-    personal.mark_told_by_worker: Step(follow_ups.record_follow_up_result, through=notices),
-    personal.queue_personal_notes: Step(visits.plan_visit, through=notices),
+    private_notices.mark_told_by_worker: Step(follow_ups.record_follow_up_result, through=notices),
+    private_notices.queue_personal_notes: Step(visits.plan_visit, through=notices),
 }
 
 
@@ -34,18 +34,18 @@ UNCHECKED = {
 def test_being_told(s: Scene) -> None:
     do, wang = partial(s.do, by=s.worker), s.world.wang
     her = s.party("herself", wang)
-    personal.queue_personal_notes([personal.PersonalNote(wang, "JY-1", "书到了")], now=s.now)
+    private_notices.queue_personal_notes([private_notices.PersonalNote(wang, "JY-1", "书到了")], now=s.now)
     do(actions.record_contact_attempt, numbers=[Notification.objects.get().number], reached=True)
     s.do(actions.mark_notifications_read, person=wang, said="", by=her)
     do(actions.set_notification_preference, person=wang, way=Channel.VISIT, address="", pace="once")
-    with patch.object(ports, "list_available_channels", return_value=Channel.choices):
+    with patch.object(backends, "list_available_channels", return_value=Channel.choices):
         do(actions.switch_to_wechat_notifications, person=wang, openid="o" * 28)
     thread = create_meeting(title="停车", place=s.world.gh, kind="talk", **s.system).thread
     do(following.follow_thread, thread=thread, person=wang)
     do(following.unfollow_thread, thread=thread, person=wang)
 
 
-@who_may({watching.mark_setback_handled: "meeting.call"})
+@who_may({arrangement_checks.mark_setback_handled: "meeting.call"})
 def test_a_setback(s: Scene) -> None:
     row = Setback.objects.create(watch="meetings.setback", place_path=s.world.gh.path, since=s.now, due_on=s.today)
-    s.do(watching.mark_setback_handled, setback=row, by=s.clerk)
+    s.do(arrangement_checks.mark_setback_handled, setback=row, by=s.clerk)

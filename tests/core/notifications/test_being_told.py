@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from django.http import Http404
 
-from mulin.apps.voice.actions import answering, intake, joining, matters
+from mulin.apps.voice.actions import intake, linking, matters, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.access.models import Look
 from mulin.core.gate import Viewer
@@ -19,7 +19,7 @@ from mulin.core.jobs import running
 from mulin.core.jobs.models import Job
 from mulin.core.notifications import actions, delivery, queries, rules
 from mulin.core.notifications.models import Channel, Notification, Pace, Wish
-from mulin.core.people.actions.moving import record_departure, undo_departure
+from mulin.core.people.actions.moves import record_departure, undo_departure
 from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
@@ -47,7 +47,7 @@ def said(world: World, speaker: Speaker, now: datetime = NOON) -> str:
     )
     number = slip.voice.thread.number
     matters.open_matter(number=number, ask=world.property, by=world.worker, now=now, **FACTS)
-    answering.make_commitment(
+    unit_actions.make_commitment(
         number=number, what="换灯", due=to_local_date(now) + timedelta(days=2), by=world.unit, now=now
     )
     return number
@@ -65,7 +65,7 @@ def work(now: datetime) -> None:
 
 def test_a_step_is_told_with_what_was_written_to_it(world: World) -> None:
     number = said(world, Speaker(person=world.wang))
-    answering.report_matter_progress(number=number, text="灯买好了，\n明天来装", by=world.unit, now=NOON)
+    unit_actions.report_matter_progress(number=number, text="灯买好了，\n明天来装", by=world.unit, now=NOON)
     assert list(Notification.objects.order_by("pk").values_list("text", flat=True)) == [
         "“楼道灯”：立为事项。",
         "“楼道灯”：承诺 3月4日 前办好。换灯。",
@@ -124,9 +124,9 @@ def test_news_reaches_a_person_once_however_often_she_spoke(world: World) -> Non
             place=world.door,
             speaker=Speaker(person=world.wang),
         )
-        joining.link_voice_to_matter(voice=again.voice.thread.number, matter=number, by=world.worker, now=NOON)
+        linking.link_voice_to_matter(voice=again.voice.thread.number, matter=number, by=world.worker, now=NOON)
     before = Notification.objects.count()
-    answering.report_matter_progress(number=number, text="明天来装", by=world.unit, now=NOON)
+    unit_actions.report_matter_progress(number=number, text="明天来装", by=world.unit, now=NOON)
     assert Notification.objects.count() == before + 1
 
 
@@ -137,7 +137,7 @@ def test_who_died_is_told_nothing_and_taken_back_everything_is_there_again(world
         person=world.wang, way=Channel.SMS, address="", pace=Pace.ONCE, by=world.worker, now=NOON
     )
     record_departure(person=world.wang, by=world.worker, now=NOON)
-    answering.report_matter_progress(number=number, text="明天来装", by=world.unit, now=NOON)
+    unit_actions.report_matter_progress(number=number, text="明天来装", by=world.unit, now=NOON)
     work(at(13))
     assert not outbox.exists()
     assert [
@@ -241,7 +241,7 @@ def test_what_a_port_cannot_send_a_person_says(world: World, outbox: Path) -> No
     assert line.way == Channel.CALL
 
 
-@pytest.mark.parametrize("name", ["flie", "tests.nowhere:Port", "mulin.core.notifications.ports:Misspelt"])
+@pytest.mark.parametrize("name", ["flie", "tests.nowhere:Port", "mulin.core.notifications.backends:Misspelt"])
 def test_a_misspelt_port_stops_nobody_and_a_person_says_it(world: World, settings: Any, name: str) -> None:
     Wish.objects.create(person=world.wang, way=Channel.SMS, set_at=NOON, set_by=world.worker.ref)
     settings.MULIN_SMS = name

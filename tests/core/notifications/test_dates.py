@@ -8,19 +8,19 @@ from typing import Any
 
 import pytest
 
-from mulin.apps.care.actions import outcomes, visits
-from mulin.apps.culture.actions import dates, places, planning, signing
+from mulin.apps.care.actions import follow_up_outcomes, visits
+from mulin.apps.culture.actions import dates, lottery, planning, sign_ups
 from mulin.apps.culture.actions.dates import OccasionPlan
 from mulin.apps.culture.actions.planning import ActivityDescription
 from mulin.apps.mediation import actions as mediation
 from mulin.apps.nearby.actions import facilities
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings import actions as meetings
-from mulin.core.notifications import actions, direct, following, queries
+from mulin.core.notifications import actions, direct_recipients, following, queries
 from mulin.core.notifications.models import Channel, Notification, Pace
-from mulin.core.people.actions.moving import record_departure, undo_departure
+from mulin.core.people.actions.moves import record_departure, undo_departure
 from mulin.core.people.models import Person
-from mulin.core.records import owed
+from mulin.core.records import tasks as records_tasks
 from mulin.core.refusals import Refusal
 from tests.apps.care import town
 from tests.apps.sharing.shelves import facility
@@ -44,7 +44,7 @@ class Course:
         when = [OccasionPlan(at(15, day=day), at(16, day=day), spot="东门") for day in days]
         facts = {"kind": "course", "place": world.gh, "words": ActivityDescription("剪纸"), "when": when, **more}
         self.number = planning.announce_activity(by=SYSTEM, now=self.now, **facts).number
-        self.code = signing.sign_up_party(party=[world.wang], **self.how())
+        self.code = sign_ups.sign_up_party(party=[world.wang], **self.how())
 
     def how(self) -> dict[str, Any]:
         self.now += timedelta(minutes=1)
@@ -124,7 +124,7 @@ def test_dates_that_are_over_leave_the_message_and_then_the_list(world: World) -
 def test_the_news_of_a_place_names_the_date_that_holds_when_it_is_told(world: World) -> None:
     course = Course(world, 10, seats=planning.PlaceSettings(places=3, closes_at=at(17, day=3)))
     course.now = at(18, day=3)
-    places.advance_due_lotteries(now=course.now)
+    lottery.advance_due_lotteries(now=course.now)
     course.move(9, 10, "西门")
     assert course.hear().startswith(f"“剪纸”：报名的都有名额，不用抽签。请{MARCH_10}上午9点到西门。")
 
@@ -132,7 +132,7 @@ def test_the_news_of_a_place_names_the_date_that_holds_when_it_is_told(world: Wo
 def test_who_has_left_the_course_is_not_rung(world: World) -> None:
     course = Course(world, 10)
     course.move(9, 10)
-    signing.cancel_sign_up(code=course.code, **course.how())
+    sign_ups.cancel_sign_up(code=course.code, **course.how())
     assert "改在" not in course.hear()
 
 
@@ -162,7 +162,7 @@ def test_tomorrow_waits_neither_for_the_digest_nor_for_a_gateway(world: World, g
     course, gateway.down = Course(world, 3), 1
     course.move(9, 10, day=3)
     work(at(16))
-    assert [(task.kind.name, task.due.day) for task in owed.list_open_tasks(world.worker, now=at(16))][:1] == [
+    assert [(task.kind.name, task.due.day) for task in records_tasks.list_open_tasks(world.worker, now=at(16))][:1] == [
         ("notifications.tell", 2)
     ]
     assert "改在3月3日（星期二）上午9点" in ring(world, at(16))
@@ -218,21 +218,24 @@ def test_the_end_of_a_pause_does_not_swallow_the_cancelled_visit(world: World) -
     (pair,) = town.paired(world)
     visits.plan_visit(pair=pair, starts_at=at(9, day=10), minutes=60, service="company", by=world.worker, now=at(12))
     assert "3月10日 09:00 去王桂芳家" in ring(world, at(12), world.li)
-    outcomes.pause_visits(person=world.wang, until=at(9, day=9).date(), by=world.worker, now=at(13))
-    outcomes.resume_visits(person=world.wang, by=world.worker, now=at(14))
+    follow_up_outcomes.pause_visits(person=world.wang, until=at(9, day=9).date(), by=world.worker, now=at(13))
+    follow_up_outcomes.resume_visits(person=world.wang, by=world.worker, now=at(14))
     assert "3月10日 09:00 不用去王桂芳家了" in ring(world, at(14), world.li)
 
 
 def test_who_cannot_be_reached_becomes_a_task(world: World) -> None:
     def tasks() -> set[str]:
-        found = owed.list_open_tasks(world.worker, now=at(13))
+        found = records_tasks.list_open_tasks(world.worker, now=at(13))
         return {task.person.replace("-", "") for task in found if task.kind.name == "notifications.unreachable"}
 
     Person.objects.filter(pk=world.li.pk).update(phone="", place=world.gh, place_path=world.gh.path, household=None)
-    drafts = [direct.build_person_addressee(one) for one in Person.objects.filter(pk__in=[world.wang.pk, world.li.pk])]
+    drafts = [
+        direct_recipients.build_person_addressee(one)
+        for one in Person.objects.filter(pk__in=[world.wang.pk, world.li.pk])
+    ]
     for text in ("书到了", "书又到了"):
-        actions.queue_notifications(app=direct.APP, about="JY-1", text=text, drafts=drafts, now=at(12))
-    hers = direct.build_person_addressee(world.wang).number
+        actions.queue_notifications(app=direct_recipients.APP, about="JY-1", text=text, drafts=drafts, now=at(12))
+    hers = direct_recipients.build_person_addressee(world.wang).number
     for _call in range(3):
         assert tasks() == {world.li.uuid.hex}
         actions.record_contact_attempt(numbers=[hers], reached=False, by=world.worker, now=at(12))

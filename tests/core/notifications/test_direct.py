@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from mulin.core.notifications import actions, direct, queries
+from mulin.core.notifications import actions, direct_recipients, queries
 from tests import world
 
 pytestmark = pytest.mark.django_db
@@ -13,13 +13,15 @@ pytestmark = pytest.mark.django_db
 def test_each_has_one_line_and_is_ticked_off_alone() -> None:
     town = world.build()
     drafts = [
-        direct.build_person_addressee(town.wang),
-        direct.build_person_addressee(town.li),
-        direct.build_unit_addressee(town.water, town.gh.path),
+        direct_recipients.build_person_addressee(town.wang),
+        direct_recipients.build_person_addressee(town.li),
+        direct_recipients.build_unit_addressee(town.water, town.gh.path),
     ]
-    actions.queue_notifications(app=direct.APP, about="GH-1", text="开会", drafts=drafts, now=world.NOON)
-    elsewhere = [direct.build_unit_addressee(town.water, town.yx.path)]
-    actions.queue_notifications(app=direct.APP, about="YX-1", text="别处的会", drafts=elsewhere, now=world.NOON)
+    actions.queue_notifications(app=direct_recipients.APP, about="GH-1", text="开会", drafts=drafts, now=world.NOON)
+    elsewhere = [direct_recipients.build_unit_addressee(town.water, town.yx.path)]
+    actions.queue_notifications(
+        app=direct_recipients.APP, about="YX-1", text="别处的会", drafts=elsewhere, now=world.NOON
+    )
     actions.record_contact_attempt(numbers=[drafts[0].number], reached=True, by=town.worker, now=world.NOON)
     lines = queries.build_recipient_rows(list(queries.list_waiting_recipients(town.worker)), town.worker)
     assert {(one.contact.name, one.shown_number, len(one.texts)) for one in lines} == {

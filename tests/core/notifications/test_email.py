@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from mulin.core.notifications import actions, personal, ports
+from mulin.core.notifications import actions, backends, private_notices
 from mulin.core.notifications.models import Channel, Notification, Pace
 from tests.core.notifications.test_being_told import at, work
 from tests.world import World, build
@@ -60,7 +60,7 @@ def tell(world: World, text: str, address: str = "wang@example.org") -> tuple[st
     actions.set_notification_preference(
         person=world.wang, way=Channel.EMAIL, address=address, pace=Pace.ONCE, by=world.worker, now=at(9)
     )
-    personal.queue_personal_notes([personal.PersonalNote(world.wang, "JY-1", text)], now=at(10))
+    private_notices.queue_personal_notes([private_notices.PersonalNote(world.wang, "JY-1", text)], now=at(10))
     work(at(10))
     return Notification.objects.values_list("way", "outcome").get()
 
@@ -92,4 +92,4 @@ def test_what_is_no_address_is_rung(world: World, server: MailServer) -> None:
 @pytest.mark.parametrize(("name", "value"), [("FROM", ""), ("PORT", "smtp"), ("SECURITY", "yes")])
 def test_a_wrong_setting_is_named(settings: Any, name: str, value: str) -> None:
     settings.MULIN_GATEWAYS[f"MULIN_EMAIL_{name}"] = value
-    assert f"MULIN_EMAIL_{name}" in ports.find_gateway_setting_error(Channel.EMAIL)[1]
+    assert f"MULIN_EMAIL_{name}" in backends.find_gateway_setting_error(Channel.EMAIL)[1]

@@ -16,7 +16,7 @@ from django.test import Client
 from django.urls import reverse
 
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.core.notifications import actions, linking, ports
+from mulin.core.notifications import actions, backends, wechat_linking
 from mulin.core.notifications.gateways import aliyun, wechat
 from mulin.core.notifications.models import Channel, Notification, Pace, Wish
 from mulin.core.people.models import Person
@@ -147,7 +147,7 @@ def test_each_matter_gets_a_message_of_its_own(world: World, provider: Provider)
 
 
 def test_free_text_goes_in_as_many_messages_as_it_needs(provider: Provider) -> None:
-    ports.find_channel_backend(Channel.SMS).send(to="+86 139-0000-0000", text="长" * 99, key="k")
+    backends.find_channel_backend(Channel.SMS).send(to="+86 139-0000-0000", text="长" * 99, key="k")
     assert [json.loads(one["TemplateParam"]) for one in provider.sent] == [
         {"no": "-", "news": "长" * length} for length in (35, 35, 29)
     ]
@@ -217,7 +217,7 @@ def test_linking_works_once(world: World, client: Client) -> None:
 def test_an_old_or_altered_link_links_nobody(world: World, client: Client, monkeypatch: pytest.MonkeyPatch) -> None:
     link = link_at_the_counter(world)
     client.post(f"{link}x&code=good")
-    monkeypatch.setattr(linking, "LINK_LIFETIME", timedelta(seconds=-1))
+    monkeypatch.setattr(wechat_linking, "LINK_LIFETIME", timedelta(seconds=-1))
     client.post(f"{link}&code=good")
     assert not Wish.objects.exists()
 
@@ -232,5 +232,5 @@ def test_a_wechat_id_is_not_taken_for_an_openid(world: World) -> None:
 @pytest.mark.parametrize(("name", "value"), [("MULIN_SMS_SIGN", ""), ("MULIN_SMS_VARIABLES", "no:nummer")])
 def test_a_wrong_setting_is_named_and_the_way_is_not_offered(settings: Any, name: str, value: str) -> None:
     settings.MULIN_GATEWAYS[name] = value
-    assert name in ports.find_gateway_setting_error(Channel.SMS)[1]
-    assert Channel.SMS not in dict(ports.list_available_channels())
+    assert name in backends.find_gateway_setting_error(Channel.SMS)[1]
+    assert Channel.SMS not in dict(backends.list_available_channels())

@@ -6,13 +6,13 @@ from datetime import timedelta
 
 import pytest
 
-from mulin.apps.election.actions import opening
-from mulin.apps.timebank.actions import helping, offering
+from mulin.apps.election.actions import scheduling
+from mulin.apps.timebank.actions import helping, skills
 from mulin.apps.timebank.models import Skill
-from mulin.apps.voice.actions import judging
+from mulin.apps.voice.actions import evaluations
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.gate import SYSTEM
-from mulin.core.notifications import ports
+from mulin.core.notifications import backends
 from mulin.core.notifications.models import Notification, Wish
 from tests.apps.election.polls import Poll
 from tests.apps.reports.briefs import a_matter, done
@@ -28,13 +28,13 @@ def world(db):
 def test_nobody_is_asked_to_assess_a_case_that_is_closed(world):
     done(world, a_matter(world, "灯不亮", Speaker(person=world.wang)))
     assert waiting_for(world.wang, later(days=5))[-1] == "“楼道灯”：办完了，请反映人评一评。换了。"
-    assert judging.close_evaluation_windows(now=later(days=25)) == 1
+    assert evaluations.close_evaluation_windows(now=later(days=25)) == 1
     assert waiting_for(world.wang, later(days=25))[-2] == "“楼道灯”：办完了。换了。"
     assert Notification.objects.get(text__contains="换了").short["news"] == "办完了"
 
 
 def test_a_request_to_assess_does_not_wait_for_the_weekly_digest(world, monkeypatch):
-    monkeypatch.setattr(ports, "find_channel_backend", lambda _way: object())
+    monkeypatch.setattr(backends, "find_channel_backend", lambda _way: object())
     Wish.objects.create(person=world.wang, way="email", address="a@example.org", pace="week", set_at=NOON)
     done(world, a_matter(world, "灯不亮", Speaker(person=world.wang)))
     promised, delivered = (Notification.objects.get(text__contains=word) for word in ("换灯", "换了"))
@@ -45,15 +45,15 @@ def test_a_request_to_assess_does_not_wait_for_the_weekly_digest(world, monkeypa
 def test_a_candidate_is_not_told_of_her_nomination_once_the_election_is_cancelled(world):
     poll = Poll(world.committee, "residents", days=30).nominate(world.li)
     assert "您被提名为候选人" in waiting_for(world.li, poll.now)[0]
-    opening.cancel_election(reason="社区合并", **poll.how | {"by": SYSTEM})
+    scheduling.cancel_election(reason="社区合并", **poll.how | {"by": SYSTEM})
     assert ["取消了" in text for text in waiting_for(world.li, poll.now)] == [True]
 
 
 def test_a_helper_is_not_promised_a_call_once_the_time_is_agreed(world, monkeypatch):
     monkeypatch.setattr(helping, "describe_missing_rules", lambda _at: "")
     how = {"by": world.worker, "now": NOON}
-    offering.publish_skill(person=world.li, called="李师傅", service="visit", words="修家电", agreed=True, **how)
-    row = offering.request_skill(skill=Skill.objects.get(), person=world.wang, words="电扇坏了", **how)
+    skills.publish_skill(person=world.li, called="李师傅", service="visit", words="修家电", agreed=True, **how)
+    row = skills.request_skill(skill=Skill.objects.get(), person=world.wang, words="电扇坏了", **how)
     assert "社区会来约时间" in waiting_for(world.li, NOON)[0]
     said = helping.HelpPlan("visit", world.li, world.wang, later(hours=30), later(hours=31))
     helping.plan_help(said=said, row=row, place_path=world.gh.path, **how)

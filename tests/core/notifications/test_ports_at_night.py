@@ -11,8 +11,8 @@ import pytest
 
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.notifications import actions, delivery, queries
+from mulin.core.notifications.backends import GATEWAY_SETTINGS
 from mulin.core.notifications.models import Channel, Notification, Pace
-from mulin.core.notifications.ports import GATEWAY_SETTINGS
 from mulin.core.people.actions import record_consent, withdraw_consent
 from mulin.core.people.models import Purpose
 from tests.core.notifications.test_being_told import at, said, work

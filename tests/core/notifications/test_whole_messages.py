@@ -11,15 +11,15 @@ import pytest
 from django.test import Client
 
 from mulin.apps.mediation import actions as mediation
-from mulin.apps.voice.actions import answering
-from mulin.core.notifications import actions, hearing, kinds, links, personal, ports
+from mulin.apps.voice.actions import unit_actions
+from mulin.core.notifications import actions, backends, delivery_records, kinds, links, private_notices
 from mulin.core.notifications.gateways.aliyun import AliyunSms
 from mulin.core.notifications.gateways.wechat import OfficialAccount
 from mulin.core.notifications.message import VARIABLES
 from mulin.core.notifications.models import Channel, Notification, Pace
-from mulin.core.notifications.short_forms import TemplateKind
+from mulin.core.notifications.template_fields import TemplateKind
 from mulin.core.records.models import Entry
-from mulin.project import cli, sending
+from mulin.project import cli, gateway_check
 from mulin.project.upkeep import alerts
 from tests.core.notifications.test_being_told import at, work
 from tests.core.notifications.test_dates import Course, lines
@@ -44,7 +44,7 @@ def values(sent: dict[str, Any]) -> dict[str, str]:
 
 
 def tell(world: World, text: str) -> None:
-    personal.queue_personal_notes([personal.PersonalNote(world.wang, "JY-1", text)], now=at(10))
+    private_notices.queue_personal_notes([private_notices.PersonalNote(world.wang, "JY-1", text)], now=at(10))
     work(at(10))
 
 
@@ -53,7 +53,7 @@ def test_what_does_not_fit_opens_a_page_and_waits_until_she_has_read_it(
 ) -> None:
     settings.MULIN_GATEWAYS["MULIN_WECHAT_VARIABLES"] = "character_string1:number,thing2:news,time3:time"
     number = news(world, Channel.WECHAT)
-    answering.report_matter_progress(number=number, text=LIFT, by=world.unit, now=at(11))
+    unit_actions.report_matter_progress(number=number, text=LIFT, by=world.unit, now=at(11))
     work(at(11))
     assert values(provider.sent[-1])["thing2"] == "楼道灯：报告进展，另有说明"
     assert [line.words for line in lines(world, at(11))] == [f"“楼道灯”：报告进展。{LIFT}。"]
@@ -61,7 +61,7 @@ def test_what_does_not_fit_opens_a_page_and_waits_until_she_has_read_it(
     page = client.get(path)
     assert LIFT in page.text
     assert len(lines(world, at(11))) == 1
-    answering.report_matter_progress(number=number, text="改到下午", by=world.unit, now=at(12))
+    unit_actions.report_matter_progress(number=number, text="改到下午", by=world.unit, now=at(12))
     work(at(12))  # it fits, but the worker must not say the older news last
     assert [len(line.texts) for line in lines(world, at(12))] == [2]
     assert client.post(path, {"said": page.context["said"]}).status_code == 302
@@ -72,7 +72,7 @@ def test_a_link_opens_nothing_when_altered_old_or_somebody_elses(
     world: World, client: Client, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     tell(world, "书到了")
-    personal.queue_personal_notes([personal.PersonalNote(world.wang, "JY-2", "别的事")], now=at(10))
+    private_notices.queue_personal_notes([private_notices.PersonalNote(world.wang, "JY-2", "别的事")], now=at(10))
     path = links.build_message_path(Notification.objects.get(about="JY-1"))
     assert ["书到了" in client.get(path).text, "别的事" in client.get(path).text] == [True, False]
     assert "书到了" not in client.get(f"{path}x").text
@@ -162,13 +162,15 @@ def test_the_hook_runs_once_and_only_for_a_message_that_was_heard(world: World) 
     )
     kinds.register(kind)
     choose(world, Channel.SMS)
-    personal.queue_personal_notes([personal.PersonalNote(world.wang, "BM-1", "轮到您了", kind=kind.name)], now=at(10))
+    private_notices.queue_personal_notes(
+        [private_notices.PersonalNote(world.wang, "BM-1", "轮到您了", kind=kind.name)], now=at(10)
+    )
     work(at(10))
-    assert (heard, hearing.find_first_delivery_time("BM-1", world.wang)) == ([], None)
+    assert (heard, delivery_records.find_first_delivery_time("BM-1", world.wang)) == ([], None)
     (line,) = lines(world, at(14))
     actions.record_contact_attempt(numbers=[line.number], reached=True, by=world.worker, now=at(15))
-    personal.mark_told_by_worker(["BM-1"], by=world.worker, now=at(16))
-    assert (heard, hearing.find_first_delivery_time("BM-1", world.wang)) == ([("15点", at(15))], at(15))
+    private_notices.mark_told_by_worker(["BM-1"], by=world.worker, now=at(16))
+    assert (heard, delivery_records.find_first_delivery_time("BM-1", world.wang)) == ([("15点", at(15))], at(15))
 
 
 @pytest.mark.parametrize("variables", ["count,number,news", "title,time"])
@@ -201,7 +203,10 @@ def test_a_test_message_leaves_no_trace(
     assert cli.main(["send-test", "li@example.org"]) == 2
     assert "MULIN_EMAIL_HOST" in capsys.readouterr().err
     assert (Entry.objects.count(), Notification.objects.count()) == (entries, 0)
-    assert (set(sending.FORMS), set(sending.CHANNELS)) == (set(TemplateKind), set(ports.GATEWAY_SETTINGS))
+    assert (set(gateway_check.FORMS), set(gateway_check.CHANNELS)) == (
+        set(TemplateKind),
+        set(backends.GATEWAY_SETTINGS),
+    )
 
 
 def test_the_suggested_sms_templates_keep_the_providers_rules_and_carry_their_form(settings: Any) -> None:
@@ -217,6 +222,7 @@ def test_the_suggested_sms_templates_keep_the_providers_rules_and_carry_their_fo
             f"MULIN_SMS_VARIABLES{suffix}": ",".join(names),
         }
     fitted = [
-        AliyunSms(Channel.SMS).fit(sending.build_test_message("13800000001", form, at(10))) for form in TemplateKind
+        AliyunSms(Channel.SMS).fit(gateway_check.build_test_message("13800000001", form, at(10)))
+        for form in TemplateKind
     ]
     assert [(one.form, one.whole) for one in fitted] == [(form, True) for form in TemplateKind]

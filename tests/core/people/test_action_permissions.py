@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from functools import partial
 
-from mulin.core.people import actions, departures, erasing, own_personal_data
-from mulin.core.people.actions import listed_facts, mark_kinds, marks, mistaken, moving, particulars
+from mulin.core.people import actions, departures, erasure, own_personal_data
+from mulin.core.people.actions import imported_facts, mark_kinds, marks, moves, personal_details, undoing
 from mulin.core.people.models import DataRequest, Merge, Vacancy
 from tests.actions.lines import Step
 from tests.actions.scene import Scene, who_may
@@ -18,7 +18,7 @@ UNCHECKED = {
     departures.correct_departure: Step(actions.record_departure),
     departures.undo_departures: Step(actions.undo_departure),
     departures.record_return: Step(actions.move_person),
-    erasing.erase_person: Step(actions.grant_erasure_request),
+    erasure.erase_person: Step(actions.grant_erasure_request),
     own_personal_data.erase_data_request_texts: Step(actions.grant_erasure_request, through=own_personal_data),
 }
 
@@ -32,13 +32,13 @@ UNCHECKED = {
         actions.move_person: EDITOR,
         actions.record_departure: EDITOR,
         actions.undo_departure: EDITOR,
-        moving.close_vacancy: EDITOR,
+        moves.close_vacancy: EDITOR,
         actions.record_not_duplicates: EDITOR,
         actions.merge_people: EDITOR,
         actions.remove_second_home: EDITOR,
         actions.unmerge_people: EDITOR,
-        mistaken.restore_person_fields: EDITOR,
-        mistaken.delete_unused_people: EDITOR,
+        undoing.restore_person_fields: EDITOR,
+        undoing.delete_unused_people: EDITOR,
     }
 )
 def test_the_register_of_residents(s: Scene) -> None:
@@ -58,15 +58,15 @@ def test_the_register_of_residents(s: Scene) -> None:
         allowed=EDITOR,
     )
     do(actions.record_departure, person=wang)
-    do(moving.close_vacancy, vacancy=Vacancy.objects.get())
+    do(moves.close_vacancy, vacancy=Vacancy.objects.get())
     do(actions.record_departure, person=wang)
     do(actions.undo_departure, person=wang)
     do(actions.record_not_duplicates, one=wang, other=listed)
     do(actions.merge_people, keep=wang, other=twin, two_homes=True)
     do(actions.remove_second_home, merge=Merge.objects.get())
     do(actions.unmerge_people, merge=Merge.objects.get())
-    do(mistaken.restore_person_fields, person=wang, values={"phone": ""})
-    do(mistaken.delete_unused_people, people=[s.person("登记错的")])
+    do(undoing.restore_person_fields, person=wang, values={"phone": ""})
+    do(undoing.delete_unused_people, people=[s.person("登记错的")])
 
 
 @who_may({})
@@ -76,7 +76,7 @@ def test_changes_between_two_communities(s: Scene) -> None:
     do(actions.move_person, person=first, to=door)
     do(actions.update_person, person=second, name=second.name, place=door)
     do(actions.bulk_register_people, listed=[actions.ImportedPerson(third.name, door, known=third.pk)])
-    do(mistaken.restore_person_fields, person=fourth, values={"place_id": door.pk, "place_path": door.path})
+    do(undoing.restore_person_fields, person=fourth, values={"place_id": door.pk, "place_path": door.path})
     do(actions.record_not_duplicates, one=s.world.li, other=fifth)
     do(actions.merge_people, keep=s.world.wang, other=fifth)
 
@@ -122,16 +122,16 @@ KEEPER = "people.sensitive"
 
 @who_may(
     {
-        particulars.update_particulars: EDITOR,
-        particulars.set_identity_number: KEEPER,
-        particulars.remove_identity_number: KEEPER,
+        personal_details.update_particulars: EDITOR,
+        personal_details.set_identity_number: KEEPER,
+        personal_details.remove_identity_number: KEEPER,
         marks.add_resident_mark: KEEPER,
         marks.update_resident_mark: KEEPER,
         marks.confirm_marks: KEEPER,
         marks.delete_resident_mark: KEEPER,
-        listed_facts.save_imported_facts: KEEPER,
-        listed_facts.restore_mark: KEEPER,
-        listed_facts.delete_imported_facts: KEEPER,
+        imported_facts.save_imported_facts: KEEPER,
+        imported_facts.restore_mark: KEEPER,
+        imported_facts.delete_imported_facts: KEEPER,
         mark_kinds.propose_mark_kind: KEEPER,
         mark_kinds.approve_mark_kind: "marks.approve",
         mark_kinds.retire_mark_kind: "marks.approve",
@@ -140,17 +140,17 @@ KEEPER = "people.sensitive"
 def test_particulars_numbers_and_marks(s: Scene) -> None:
     do, wang, number = partial(s.do, by=s.worker), s.world.wang, "990101193503080124"
     s.party("herself", wang)
-    do(particulars.update_particulars, person=wang, values={"sex": "female"})
-    do(particulars.update_particulars, allowed=f"{EDITOR} and {KEEPER}", person=wang, values={"ethnicity": "汉族"})
-    do(particulars.set_identity_number, person=wang, number=number, right="number")
-    do(particulars.remove_identity_number, person=wang)
+    do(personal_details.update_particulars, person=wang, values={"sex": "female"})
+    do(personal_details.update_particulars, allowed=f"{EDITOR} and {KEEPER}", person=wang, values={"ethnicity": "汉族"})
+    do(personal_details.set_identity_number, person=wang, number=number, right="number")
+    do(personal_details.remove_identity_number, person=wang)
     mark = do(marks.add_resident_mark, person=wang, kind="alone")
     do(marks.update_resident_mark, mark=mark, value="", starts_on=None, ends_on=None)
     do(marks.confirm_marks, marks=[mark])
-    do(listed_facts.restore_mark, mark=mark, values={"value": "夜里"})
+    do(imported_facts.restore_mark, mark=mark, values={"value": "夜里"})
     do(marks.delete_resident_mark, mark=mark)
-    rows = do(listed_facts.save_imported_facts, numbers={wang.pk: number}, marks=[])
-    do(listed_facts.delete_imported_facts, rows=rows)
+    rows = do(imported_facts.save_imported_facts, numbers={wang.pk: number}, marks=[])
+    do(imported_facts.delete_imported_facts, rows=rows)
     said = {"name": "空巢", "purpose": "安排探访", "ground": "居民委员会组织法第十条", "months": 12}
     kind = mark_kinds.propose_mark_kind(place=s.world.gh, **said, **s.system)
     do(mark_kinds.propose_mark_kind, place=s.world.gh, **(said | {"name": "军属"}))

@@ -8,7 +8,7 @@ from itertools import product
 
 import pytest
 
-from mulin.core.people.candidates import CandidateIndex
+from mulin.core.people.match_candidates import CandidateIndex
 from mulin.core.people.matching import (
     ImportedListIndex,
     MatchDoubt,

@@ -17,7 +17,7 @@ from mulin.core.groups.queries import list_office_holders
 from mulin.core.notifications.models import Notification
 from mulin.core.people import actions, departures, queries
 from mulin.core.people.models import Delegation, Merge, Person, Vacancy
-from mulin.core.records import checks, owed
+from mulin.core.records import checks, tasks
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.portal.community import list_public_phone_contacts
@@ -67,7 +67,7 @@ def sign_in(card):
 
 
 def vacancies(viewer):
-    return sorted(task.text for task in owed.list_open_tasks(viewer, now=timezone.now(), only="people.vacancy"))
+    return sorted(task.text for task in tasks.list_open_tasks(viewer, now=timezone.now(), only="people.vacancy"))
 
 
 def own(findings):
@@ -121,7 +121,7 @@ def test_a_successor_ends_the_task_and_keeps_the_office(world, chair, how, today
 def test_a_worker_may_say_that_no_successor_is_needed(world, chair, how):
     actions.record_departure(person=world.li, **how)
     desk = signed_in("gh-worker", "worker", world.gh)
-    for task in owed.list_open_tasks(world.worker, now=timezone.now(), only="people.vacancy"):
+    for task in tasks.list_open_tasks(world.worker, now=timezone.now(), only="people.vacancy"):
         assert "李志强" in desk.get(task.url).text
         assert desk.post(task.url, {"do": "close"})["Location"] == "/desk/"
     assert vacancies(world.worker) == []

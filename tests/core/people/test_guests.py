@@ -8,7 +8,7 @@ from django.utils import timezone
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions, guests, queries
 from mulin.core.people.models import DataRequest, Person
-from mulin.core.records import checks, owed
+from mulin.core.records import checks, tasks
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
 from tests.world import build
@@ -69,10 +69,10 @@ def test_a_worker_adds_her_telephone_and_rules_out_a_namesake(world):
     guest, desk = find("王桂芳", ""), signed_in("gh-worker", "worker", world.gh)
     desk.post(f"/desk/people/guests/{guest.uuid}/edit/", {"name": "王桂芳", "phone": PHONE})
     assert find("王桂芳") == guest
-    assert len(owed.list_open_tasks(world.worker, now=timezone.now(), only="people.guest")) == 1
+    assert len(tasks.list_open_tasks(world.worker, now=timezone.now(), only="people.guest")) == 1
     page = desk.post(f"/desk/people/{guest.uuid}/different/?other={world.wang.uuid}", follow=True)
     assert "同名的居民" not in page.text
-    assert owed.list_open_tasks(world.worker, now=timezone.now(), only="people.guest") == []
+    assert tasks.list_open_tasks(world.worker, now=timezone.now(), only="people.guest") == []
 
 
 def test_she_is_erased_at_her_request(world):

@@ -10,7 +10,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.people import actions
 from mulin.core.people.actions.mark_kinds import approve_mark_kind, propose_mark_kind
 from mulin.core.people.actions.marks import add_resident_mark
-from mulin.core.people.handovers import log_data_handover
+from mulin.core.people.data_handovers import log_data_handover
 from mulin.core.people.mark_kinds import list_visible_mark_kinds
 from mulin.core.people.marks import list_marks_due_for_review
 from mulin.core.people.models import Handover, Mark, MarkKind

@@ -7,7 +7,7 @@ import re
 import pytest
 
 from mulin.core.gate import SYSTEM
-from mulin.core.people import actions, doubles
+from mulin.core.people import actions, duplicates
 from mulin.core.people.models import Person
 from tests.core.nouns import NOW, build, client
 from tests.queries import no_query_per_row
@@ -110,18 +110,18 @@ def test_the_list_asks_the_same_few_questions(town, worker, rows):
 
 
 def test_who_shares_a_telephone_comes_first_and_the_answered_make_room(town, monkeypatch):
-    monkeypatch.setattr(doubles, "MOST", 1)
+    monkeypatch.setattr(duplicates, "MOST", 1)
     names = ("安心", "柏青", "蔡明")
     for name in names:
         add(town, name, birth_year=1950, phone="13800001234" if name == "蔡明" else "")
         add(town, name, birth_year=1950, phone="138 0000 1234" if name == "蔡明" else "", at=town.at("4-302"))
     shown = []
     for _name in names:
-        [(one, other)] = doubles.list_duplicate_pairs(town.worker)
+        [(one, other)] = duplicates.list_duplicate_pairs(town.worker)
         shown.append(one.name)
         actions.record_not_duplicates(one=one, other=other, by=town.worker, now=NOW)
     assert shown == ["蔡明", "安心", "柏青"]
-    assert doubles.list_duplicate_pairs(town.worker) == []
+    assert duplicates.list_duplicate_pairs(town.worker) == []
 
 
 def test_one_number_written_in_two_ways_is_no_question(town, worker):

@@ -7,11 +7,11 @@ from django.utils import timezone
 
 from mulin.core.access.models import Look
 from mulin.core.gate import SYSTEM
-from mulin.core.people import actions, encryption, erasing, personal_data
+from mulin.core.people import actions, encryption, erasure, personal_data
 from mulin.core.people.actions.marks import add_resident_mark
-from mulin.core.people.actions.particulars import set_identity_number, update_particulars
-from mulin.core.people.doubles import list_duplicate_pairs
-from mulin.core.people.handovers import list_data_handovers, log_data_handover
+from mulin.core.people.actions.personal_details import set_identity_number, update_particulars
+from mulin.core.people.data_handovers import list_data_handovers, log_data_handover
+from mulin.core.people.duplicates import list_duplicate_pairs
 from mulin.core.people.identity_numbers import list_numbers_under_old_keys
 from mulin.core.people.models import Handover, IdentityNumber, Mark, Merge, Person
 from mulin.core.refusals import Refusal
@@ -184,7 +184,7 @@ def test_her_copy_has_all_of_it_and_her_erasure_leaves_only_the_count_of_a_hando
         ("登记的情况", "残疾 · 二级"),
         ("交给别的单位", "交给了区残联，用于核发补贴。内容：姓名"),
     }
-    erasing.erase_person(person=wu, **HOW)
+    erasure.erase_person(person=wu, **HOW)
     assert (read_number(wu), Mark.objects.filter(person=wu.pk).count()) == (None, 0)
     assert [(row.count, row.subjects.count()) for row in Handover.objects.all()] == [(1, 0)]
 

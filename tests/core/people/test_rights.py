@@ -10,7 +10,7 @@ from django.http import Http404
 
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people import actions, personal_data, queries
-from mulin.core.people.actions.rights import ANSWER_DAYS, Correction
+from mulin.core.people.actions.data_requests import ANSWER_DAYS, Correction
 from mulin.core.people.models import DataRequest, Person
 from mulin.core.records import checks
 from mulin.core.records.models import Entry

@@ -7,7 +7,7 @@ import pytest
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Look
 from mulin.core.gate import Grant, Viewer
-from mulin.core.people.handovers import describe_handover, list_data_handovers, log_data_handover
+from mulin.core.people.data_handovers import describe_handover, list_data_handovers, log_data_handover
 from mulin.core.people.identity_numbers import (
     find_people_by_identity_numbers,
     list_undecryptable_numbers,

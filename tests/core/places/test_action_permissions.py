@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from mulin.core.places import actions, listed_grids, many, mistaken
+from mulin.core.places import actions, bulk, imported_grids, removal
 from mulin.core.places.address import Address
 from mulin.core.places.models import Place
 from tests.actions.scene import Scene, who_may
@@ -18,9 +18,9 @@ EDITOR = "places.edit"
         actions.rename_place: EDITOR,
         actions.set_place_location: EDITOR,
         actions.get_or_create_door: "people.edit",
-        many.bulk_create_doors: "people.edit",
-        many.bulk_create_places: EDITOR,
-        mistaken.delete_unused_places: EDITOR,
+        bulk.bulk_create_doors: "people.edit",
+        bulk.bulk_create_places: EDITOR,
+        removal.delete_unused_places: EDITOR,
     }
 )
 def test_buildings_and_doors(s: Scene) -> None:
@@ -38,22 +38,22 @@ def test_buildings_and_doors(s: Scene) -> None:
     do(actions.rename_place, place=building, name="七号楼")
     do(actions.set_place_location, place=building, lat_e7=302500000, lon_e7=1201500000)
     door = do(actions.get_or_create_door, community=community, text="7-101", by=s.worker)
-    do(many.bulk_create_doors, wanted=[(building, Address("7", "102"))], by=s.worker)
-    do(many.bulk_create_places, rows=[Place(kind="building", code="8", path=f"{community.path}8/", name="8幢")])
-    do(mistaken.delete_unused_places, places=[door], allowed="places.edit or people.edit")
-    do(mistaken.delete_unused_places, places=[Place.objects.get(code="8")])
+    do(bulk.bulk_create_doors, wanted=[(building, Address("7", "102"))], by=s.worker)
+    do(bulk.bulk_create_places, rows=[Place(kind="building", code="8", path=f"{community.path}8/", name="8幢")])
+    do(removal.delete_unused_places, places=[door], allowed="places.edit or people.edit")
+    do(removal.delete_unused_places, places=[Place.objects.get(code="8")])
 
 
 @who_may(
     {
-        listed_grids.assign_homes_to_grids: "people.edit",
-        listed_grids.restore_grid_link: "people.edit",
-        listed_grids.remove_imported_grids: "people.edit",
+        imported_grids.assign_homes_to_grids: "people.edit",
+        imported_grids.restore_grid_link: "people.edit",
+        imported_grids.remove_imported_grids: "people.edit",
     }
 )
 def test_grids_of_a_list(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
-    (link,) = do(listed_grids.assign_homes_to_grids, names={s.world.door.path: "第1网格"}).links
+    (link,) = do(imported_grids.assign_homes_to_grids, names={s.world.door.path: "第1网格"}).links
     link.save()
-    do(listed_grids.restore_grid_link, link=link, grid=link.grid_id)
-    do(listed_grids.remove_imported_grids, rows=[link])
+    do(imported_grids.restore_grid_link, link=link, grid=link.grid_id)
+    do(imported_grids.remove_imported_grids, rows=[link])

@@ -1,6 +1,6 @@
 import pytest
 
-from mulin.core.places.normal import build_name_key, collapse_whitespace
+from mulin.core.places.normalization import build_name_key, collapse_whitespace
 
 
 @pytest.mark.parametrize("dot", ["·", "•", "‧", "・", "･", ".", " ", "．", "∙", " · "])

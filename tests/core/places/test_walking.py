@@ -9,7 +9,7 @@ import numpy as np
 import pytest
 from pytest_django import DjangoAssertNumQueries
 
-from mulin.core.places import walking
+from mulin.core.places import walking_network
 from mulin.core.places.models import Place, Survey, WayEdit
 from mulin.engines import reach
 from tests import town
@@ -20,8 +20,8 @@ pytestmark = pytest.mark.django_db
 
 def test_a_survey_comes_back_as_it_was_stored() -> None:
     town.survey()
-    raw = walking.deserialize_walking_network(bytes(Survey.objects.get().data))
-    again = walking.deserialize_walking_network(walking.serialize_walking_network(raw))
+    raw = walking_network.deserialize_walking_network(bytes(Survey.objects.get().data))
+    again = walking_network.deserialize_walking_network(walking_network.serialize_walking_network(raw))
     assert raw.names == again.names == ("", "桂花路", "台上弄")
     assert all(
         np.array_equal(getattr(raw, name), getattr(again, name)) for name in ("lon7", "lat7", "refs", "start", "flags")
@@ -32,14 +32,14 @@ def test_a_page_asks_one_question_until_something_changes(
     django_assert_num_queries: DjangoAssertNumQueries,
 ) -> None:
     town.build(build().gh)
-    first = walking.load_walking_map(NOON)
+    first = walking_network.load_walking_map(NOON)
     assert first
     with django_assert_num_queries(1):
-        assert walking.load_walking_map(NOON) is first
+        assert walking_network.load_walking_map(NOON) is first
     assert [first.buildings[number] for number, _why in first.doors.report()] == ["BG/GH/88/"]
     town.house(Place.objects.get(path="BG/GH/"), "5", 700)
-    walking.invalidate_walking_map()
-    second = walking.load_walking_map(NOON)
+    walking_network.invalidate_walking_map()
+    second = walking_network.load_walking_map(NOON)
     assert second
     assert second is not first
     assert "BG/GH/5/" in second.number
@@ -60,10 +60,10 @@ def test_an_edit_holds_between_its_dates() -> None:
         set_by="system",
         set_at=NOON,
     )
-    walking.invalidate_walking_map()
+    walking_network.invalidate_walking_map()
     counts = []
     for days in (-1, 0, 6, 7):
-        ground = walking.load_walking_map(NOON, day=today + timedelta(days=days))
+        ground = walking_network.load_walking_map(NOON, day=today + timedelta(days=days))
         assert ground
         counts.append(len(reach.gates(ground.net)))
     assert counts == [0, 1, 1, 0]

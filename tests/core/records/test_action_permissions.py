@@ -12,7 +12,7 @@ from mulin.core.groups.actions import appoint_to_office
 from mulin.core.meetings import personal_data
 from mulin.core.people.actions import grant_erasure_request
 from mulin.core.people.models import Person
-from mulin.core.records import appraisal, attachments, calendar, day_corrections, money, retention, sealed
+from mulin.core.records import archive_disposal, attachments, calendar, day_corrections, money, retention, sealed_texts
 from tests.actions.lines import Step
 from tests.actions.scene import Scene, who_may
 
@@ -22,7 +22,7 @@ UNCHECKED = {
     money.record_money_lines: Step(books.record_income_and_spending),
     money.record_money_for_threads: Step(contracts.record_rent_payments),
     money.reverse_money_line: Step(books.reverse_money_line),
-    sealed.redact_sealed_texts: Step(grant_erasure_request, through=personal_data),
+    sealed_texts.redact_sealed_texts: Step(grant_erasure_request, through=personal_data),
 }
 
 
@@ -30,10 +30,10 @@ UNCHECKED = {
     {
         calendar.record_calendar_days: RULES,
         retention.create_retention_rule: "system.run anywhere",
-        appraisal.create_disposal_list: RULES,
+        archive_disposal.create_disposal_list: RULES,
         day_corrections.correct_record_dates: "places.edit",  # of an office; each model names its own rule
-        appraisal.remove_from_disposal_list: RULES,
-        appraisal.decide_disposal_list: f"{RULES} but not asker",
+        archive_disposal.remove_from_disposal_list: RULES,
+        archive_disposal.decide_disposal_list: f"{RULES} but not asker",
     }
 )
 def test_calendar_and_retention(s: Scene) -> None:
@@ -52,7 +52,7 @@ def test_calendar_and_retention(s: Scene) -> None:
         retention.find_retention_category("meetings.names"), due=lambda _now, _days: Person.objects.order_by("pk")
     )
     do(retention.create_retention_rule, kept=kept, days=kept.days, starts_on=s.today, source="档案办法", by=s.steward)
-    row = do(appraisal.create_disposal_list, kept=kept, reason="到期了")
+    row = do(archive_disposal.create_disposal_list, kept=kept, reason="到期了")
     s.party("asker", s.clerk)
-    do(appraisal.remove_from_disposal_list, row=row, names=[str(s.world.wang.uuid)])
-    do(appraisal.decide_disposal_list, row=row, agreed=True, by=s.steward)
+    do(archive_disposal.remove_from_disposal_list, row=row, names=[str(s.world.wang.uuid)])
+    do(archive_disposal.decide_disposal_list, row=row, agreed=True, by=s.steward)

@@ -9,7 +9,7 @@ from django.http import Http404
 
 from mulin.apps.voice.actions import intake
 from mulin.core.gate import ANONYMOUS
-from mulin.core.records import appraisal, checks, retention
+from mulin.core.records import archive_disposal, checks, retention
 from mulin.core.records.models import Appraisal, Sealed
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
@@ -39,7 +39,7 @@ def texts() -> set[str]:
 def night() -> None:
     """What the nightly job does."""
     assert dict(retention.delete_all_expired(now=DUE)).get("voice.words") is None
-    for _kept, step in appraisal.list_approved_disposals():
+    for _kept, step in archive_disposal.list_approved_disposals():
         while step(now=DUE):
             pass
 
@@ -48,25 +48,25 @@ def test_archives_go_when_two_people_agreed(world: World) -> None:
     number = answered(world, "灯坏了")
     night()
     assert "灯坏了" in texts()
-    row = appraisal.create_disposal_list(kept=WORDS, reason="看过，没有价值", by=world.clerk, now=DUE)
-    assert appraisal.list_disposal_labels(row) == [number]
+    row = archive_disposal.create_disposal_list(kept=WORDS, reason="看过，没有价值", by=world.clerk, now=DUE)
+    assert archive_disposal.list_disposal_labels(row) == [number]
     with pytest.raises(Refusal, match="不能自己批准"):
-        appraisal.decide_disposal_list(row=row, agreed=True, by=world.clerk, now=DUE)
+        archive_disposal.decide_disposal_list(row=row, agreed=True, by=world.clerk, now=DUE)
     night()
     assert "灯坏了" in texts()
-    appraisal.decide_disposal_list(row=row, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE)
+    archive_disposal.decide_disposal_list(row=row, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE)
     night()
     assert "灯坏了" not in texts()
     row.refresh_from_db()
-    assert (row.gone, row.ended_at, appraisal.list_disposal_labels(row)) == (1, DUE, [number])
+    assert (row.gone, row.ended_at, archive_disposal.list_disposal_labels(row)) == (1, DUE, [number])
     assert not list(checks.run_integrity_checks())
 
 
 def test_only_what_stands_on_the_list_goes(world: World) -> None:
     answered(world, "灯坏了")
-    row = appraisal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
+    row = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
     answered(world, "门坏了")  # due as well, but nobody looked at it
-    appraisal.decide_disposal_list(row=row, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE)
+    archive_disposal.decide_disposal_list(row=row, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE)
     night()
     assert "灯坏了" not in texts()
     assert "门坏了" in texts()
@@ -74,26 +74,26 @@ def test_only_what_stands_on_the_list_goes(world: World) -> None:
 
 def test_a_list_sent_back_destroys_nothing_and_another_can_be_made(world: World) -> None:
     answered(world, "灯坏了")
-    row = appraisal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
+    row = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
     with pytest.raises(Refusal, match="在等着办"):
-        appraisal.create_disposal_list(kept=WORDS, reason="再看", by=world.clerk, now=DUE)
-    appraisal.decide_disposal_list(row=row, agreed=False, by=replace(world.clerk, ref="login:other"), now=DUE)
+        archive_disposal.create_disposal_list(kept=WORDS, reason="再看", by=world.clerk, now=DUE)
+    archive_disposal.decide_disposal_list(row=row, agreed=False, by=replace(world.clerk, ref="login:other"), now=DUE)
     night()
     assert "灯坏了" in texts()
-    assert appraisal.create_disposal_list(kept=WORDS, reason="再看", by=world.clerk, now=DUE).size == 1
+    assert archive_disposal.create_disposal_list(kept=WORDS, reason="再看", by=world.clerk, now=DUE).size == 1
 
 
 def test_what_is_refused(world: World) -> None:
     with pytest.raises(Refusal, match="没有到期的"):
-        appraisal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
+        archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
     with pytest.raises(Refusal, match="鉴定意见"):
-        appraisal.create_disposal_list(kept=WORDS, reason=" ", by=world.clerk, now=DUE)
+        archive_disposal.create_disposal_list(kept=WORDS, reason=" ", by=world.clerk, now=DUE)
     for by in (ANONYMOUS, world.worker):
         with pytest.raises(Http404):
-            appraisal.create_disposal_list(kept=WORDS, reason="看过", by=by, now=DUE)
+            archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=by, now=DUE)
     looks = next(kept for kept in retention.list_data_categories() if kept.name == "access.looks")
     with pytest.raises(Http404):
-        appraisal.create_disposal_list(kept=looks, reason="看过", by=world.clerk, now=DUE)
+        archive_disposal.create_disposal_list(kept=looks, reason="看过", by=world.clerk, now=DUE)
 
 
 def test_the_pages_of_two_colleagues(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -112,8 +112,8 @@ def test_the_pages_of_two_colleagues(world: World, monkeypatch: pytest.MonkeyPat
 @pytest.mark.parametrize("spared", [{"灯坏了"}, {"灯坏了", "门坏了"}])
 def test_files_are_taken_off_a_list_until_the_night(world: World, spared: set[str]) -> None:
     numbers = {words: answered(world, words) for words in ("灯坏了", "门坏了")}
-    row = appraisal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
-    appraisal.decide_disposal_list(row=row, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE)
+    row = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
+    archive_disposal.decide_disposal_list(row=row, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE)
     office, page = signed_in("office-1", "office", world.street), f"/desk/archives/list/{row.uuid}/"
     office.post(page, {"spare": "1", "names": [numbers[words] for words in spared]})
     night()

@@ -19,9 +19,9 @@ from mulin.apps.privacy import actions as privacy
 from mulin.apps.privacy.rules import QUESTIONS
 from mulin.apps.reporting import actions as reporting
 from mulin.apps.reporting import models as reporting_models
-from mulin.apps.sharing.actions import cataloguing, lending, setup
+from mulin.apps.sharing.actions import cataloguing, lending, stations
 from mulin.apps.sharing.actions.cataloguing import ItemDetails
-from mulin.apps.timebank.actions import correcting
+from mulin.apps.timebank.actions import corrections
 from mulin.apps.timebank.models import Help
 from mulin.apps.voice.actions import petitions
 from mulin.apps.voice.models import Voice
@@ -153,7 +153,7 @@ def test_a_complaint_counts_from_the_day_it_was_really_heard(world: World) -> No
 
 def test_a_loan_noted_on_paper_is_due_from_the_day_it_went_out(world: World) -> None:
     how: dict[str, Any] = {"by": world.worker, "now": later(days=7)}
-    station = setup.open_lending_station(facility=room("图书室", None), group=world.committee, by=SYSTEM, now=NOON)
+    station = stations.open_lending_station(facility=room("图书室", None), group=world.committee, by=SYSTEM, now=NOON)
     copy = cataloguing.add_catalogue_item(facts=ItemDetails("三国演义"), station=station, by=SYSTEM, now=NOON)
     loan = lending.lend_copy(copy=copy, person=world.wang, station=station, **how).loan
     due = loan.due_on
@@ -186,7 +186,7 @@ def test_a_visit_and_its_hours_keep_the_same_times(world: World) -> None:
     assert (visit.state, hours.state, times(pair, "next_due")) == ("ended", "dropped", [due - DAY])
     visits.confirm_or_deny_visit(visit=visit, happened=True, by=world.callback, now=later(days=10))
     assert times(hours, "began", "ended") == [later(days=2), later(days=2, hours=2)]
-    correcting.correct_help_times(
+    corrections.correct_help_times(
         row=hours, began=later(days=3), ended=later(days=3, hours=1), by=world.colleague, now=later(days=10)
     )
     assert times(visit, "began_at", "ended_at") == [later(days=3), later(days=3, hours=1)]

@@ -12,7 +12,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.records import appendonly, checks, days, numbering
 from mulin.core.records.models import Chain, Entry, Thread
 from mulin.core.records.queries import compare_day_with_register
-from mulin.core.records.sealed import erase_sealed_text, store_sealed_text
+from mulin.core.records.sealed_texts import erase_sealed_text, store_sealed_text
 from mulin.core.records.writing import build_entry_hash_input, write_to_register
 from tests.world import NOON, later
 

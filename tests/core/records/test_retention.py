@@ -15,7 +15,7 @@ from hypothesis import strategies as st
 
 from mulin.core import jobs
 from mulin.core.access import actions as access
-from mulin.core.access.actions.looks import hash_access_log_rows
+from mulin.core.access.actions.access_log import hash_access_log_rows
 from mulin.core.access.models import Attempt, Look, LookSeal, LookTombstone, OneTimeLink
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.jobs.kinds import list_job_counters

@@ -10,8 +10,8 @@ from pathlib import Path
 import pytest
 from django.test import RequestFactory
 
-from mulin.core import ffmpeg, sound_lengths
-from mulin.core.records import sound
+from mulin.core.media import audio_lengths, ffmpeg
+from mulin.core.records import audio
 from tests.sounds import amr, wav
 from tests.world import photo
 
@@ -34,8 +34,8 @@ def encode(folder: Path, source: str, options: str) -> bytes:
 
 def find_refusal(data: bytes) -> str:
     try:
-        sound.validate_recording(data)
-    except sound.BadSound as bad:
+        audio.validate_recording(data)
+    except audio.BadSound as bad:
         return str(bad).split("，")[0].split("。")[0]
     return ""
 
@@ -66,9 +66,9 @@ def test_what_is_too_long_silent_or_no_sound_is_named(tools: str) -> None:
 def test_each_format_is_measured_and_converted(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     options, content_type = FORMATS[name]
     data = encode(tmp_path, "sine=400:d=5", f"-metadata title=secret-place {options}")
-    assert sound.validate_recording(data).content_type == content_type
-    assert 3.9 < sound_lengths.measure_audio_seconds(data) < 5.2
-    converted = sound.convert_to_aac(data)
+    assert audio.validate_recording(data).content_type == content_type
+    assert 3.9 < audio_lengths.measure_audio_seconds(data) < 5.2
+    converted = audio.convert_to_aac(data)
     assert converted is not None
     assert b"secret-place" not in converted.data
     (tmp_path / "out").write_bytes(converted.data)
@@ -78,10 +78,10 @@ def test_each_format_is_measured_and_converted(name: str, tmp_path: Path, monkey
     assert (stream["codec_name"], stream["channels"]) == ("aac", 1)
     assert 20_000 < int(stream["bit_rate"]) < 28_000
     monkeypatch.setenv("PATH", "")
-    assert (sound.validate_recording(data).data, sound.convert_to_aac(data)) == (data, None)
+    assert (audio.validate_recording(data).data, audio.convert_to_aac(data)) == (data, None)
     for size in range(0, 900, 7):  # cut off anywhere, it is kept or refused and nothing else
-        with suppress(sound.BadSound):
-            sound.validate_recording(data[:size])
+        with suppress(audio.BadSound):
+            audio.validate_recording(data[:size])
 
 
 @pytest.mark.full
@@ -103,6 +103,6 @@ def test_compressed_silence_and_a_film_without_sound(tmp_path: Path, monkeypatch
     ],
 )
 def test_ranges_are_answered(rf: RequestFactory, asked: str, status: int, body: bytes, said: str | None) -> None:
-    answer = sound.serve_recording(rf.get("/", headers={"Range": asked}), b"0123456789", "audio/mp4")
+    answer = audio.serve_recording(rf.get("/", headers={"Range": asked}), b"0123456789", "audio/mp4")
     assert (answer.status_code, answer.content, answer.get("Content-Range")) == (status, body, said)
     assert answer["Cache-Control"] == "private, no-store"

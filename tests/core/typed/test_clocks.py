@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from mulin.core import typed
+from mulin.core import parsing
 from mulin.core.refusals import Refusal
 
 CLOCKS = {
@@ -30,16 +30,16 @@ NO_CLOCKS = (
 
 @pytest.mark.parametrize(("text", "meant"), [(text, at) for at, texts in CLOCKS.items() for text in texts.split("|")])
 def test_a_time_is_read(text: str, meant: str) -> None:
-    assert f"{typed.parse_time_of_day(text):%H:%M}" == meant
-    assert f"{typed.parse_typed_datetime(f'2026年11月3日 {text}'):%d %H:%M}" == f"03 {meant}"
+    assert f"{parsing.parse_time_of_day(text):%H:%M}" == meant
+    assert f"{parsing.parse_typed_datetime(f'2026年11月3日 {text}'):%d %H:%M}" == f"03 {meant}"
 
 
 @pytest.mark.parametrize("text", NO_CLOCKS.split("|"))
 def test_what_is_no_single_time_is_refused(text: str) -> None:
     with pytest.raises(Refusal, match="看不懂时间"):
-        typed.parse_time_of_day(text)
+        parsing.parse_time_of_day(text)
     with pytest.raises(Refusal, match="看不懂"):
-        typed.parse_typed_datetime(f"2026年11月3日 {text}")
+        parsing.parse_typed_datetime(f"2026年11月3日 {text}")
 
 
 @pytest.mark.parametrize(
@@ -53,20 +53,20 @@ def test_what_is_no_single_time_is_refused(text: str) -> None:
 )
 def test_a_time_that_may_be_night_or_afternoon_is_asked_about(text: str, both: str) -> None:
     with pytest.raises(Refusal, match=both):
-        typed.parse_time_of_day(text)
+        parsing.parse_time_of_day(text)
     with pytest.raises(Refusal, match=both):
-        typed.parse_typed_datetime(f"2026-11-03 {text}")
-    assert typed.parse_typed_date(f"2026-11-03 {text}") == date(2026, 11, 3)
+        parsing.parse_typed_datetime(f"2026-11-03 {text}")
+    assert parsing.parse_typed_date(f"2026-11-03 {text}") == date(2026, 11, 3)
 
 
 def test_a_24_hour_clock_settles_figures_but_not_speech() -> None:
     assert (
-        typed.parse_time_of_day("4:30", twenty_four=True)
-        == typed.parse_typed_datetime("2026/11/3 4:30", twenty_four=True).time()
+        parsing.parse_time_of_day("4:30", twenty_four=True)
+        == parsing.parse_typed_datetime("2026/11/3 4:30", twenty_four=True).time()
         == time(4, 30)
     )
     with pytest.raises(Refusal, match="分不清"):
-        typed.parse_time_of_day("四点半", twenty_four=True)
+        parsing.parse_time_of_day("四点半", twenty_four=True)
 
 
 @pytest.mark.parametrize(
@@ -86,7 +86,7 @@ def test_a_24_hour_clock_settles_figures_but_not_speech() -> None:
     ],
 )
 def test_more_ways_to_write_one_day(text: str) -> None:
-    assert typed.parse_typed_date(text) == date(2027, 1, 9)
+    assert parsing.parse_typed_date(text) == date(2027, 1, 9)
 
 
 @pytest.mark.parametrize(
@@ -114,21 +114,21 @@ def test_more_ways_to_write_one_day(text: str) -> None:
 )
 def test_more_that_is_no_single_day(text: str) -> None:
     with pytest.raises(Refusal):
-        typed.parse_typed_date(text)
+        parsing.parse_typed_date(text)
 
 
 def test_a_year_of_birth_from_an_old_register() -> None:
-    assert [typed.parse_birth_year(text) for text in ("民国三十三年", "1944年三月初五", "1944年正月初一生")] == [
+    assert [parsing.parse_birth_year(text) for text in ("民国三十三年", "1944年三月初五", "1944年正月初一生")] == [
         1944
     ] * 3
     for text in ("民国83年", "1944年腊月初八", "1944年12月初八"):
         with pytest.raises(Refusal):
-            typed.parse_birth_year(text)
+            parsing.parse_birth_year(text)
 
 
 @given(st.text("0129:.点时分秒半刻差上下午晚一两十 apm-t", max_size=9))
 def test_any_text_is_read_or_refused(text: str) -> None:
     with suppress(Refusal):
-        typed.parse_time_of_day(text)
+        parsing.parse_time_of_day(text)
     with suppress(Refusal):
-        typed.parse_typed_datetime(f"2026-11-03 {text}")
+        parsing.parse_typed_datetime(f"2026-11-03 {text}")

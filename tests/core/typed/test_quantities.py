@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from mulin.core import typed
+from mulin.core import parsing
 from mulin.core.refusals import Refusal
 
 SUMS = {
@@ -66,13 +66,13 @@ def spellings(table: dict[str, str]) -> list[tuple[str, int]]:
 
 @pytest.mark.parametrize(("text", "fen"), spellings(SUMS))
 def test_a_sum_is_read(text: str, fen: int) -> None:
-    assert typed.parse_money(text).hundredths == fen
+    assert parsing.parse_money(text).hundredths == fen
 
 
 @pytest.mark.parametrize("text", NO_SUMS.split("|"))
 def test_what_is_no_single_sum_is_refused(text: str) -> None:
     with pytest.raises(Refusal, match="看不出是多少"):
-        typed.parse_money(text)
+        parsing.parse_money(text)
 
 
 @pytest.mark.parametrize(
@@ -91,36 +91,36 @@ def test_what_is_no_single_sum_is_refused(text: str) -> None:
     ],
 )
 def test_the_unit_of_the_column_is_for_bare_figures_only(text: str, column: str, yuan: int, own_unit: str) -> None:
-    assert typed.parse_money(text, column) == typed.Quantity(yuan * 100, own_unit)
+    assert parsing.parse_money(text, column) == parsing.Quantity(yuan * 100, own_unit)
 
 
 @pytest.mark.parametrize(("text", "column"), [("35", ""), ("三千", "万元")])
 def test_a_sum_whose_unit_is_in_doubt_is_refused(text: str, column: str) -> None:
     with pytest.raises(Refusal, match="是元还是万元"):
-        typed.parse_money(text, column)
+        parsing.parse_money(text, column)
 
 
 def test_a_result_of_a_formula_is_rounded_and_says_so() -> None:
-    assert typed.parse_money("1234.5650") == typed.Quantity(123_457, rounded=True)
+    assert parsing.parse_money("1234.5650") == parsing.Quantity(123_457, rounded=True)
 
 
 @pytest.mark.parametrize(("text", "hundredths"), spellings(AREAS))
 def test_an_area_is_read(text: str, hundredths: int) -> None:
-    assert typed.parse_area(text).hundredths == hundredths
+    assert parsing.parse_area(text).hundredths == hundredths
 
 
 @pytest.mark.parametrize("text", NO_AREAS.split("|"))
 def test_what_is_no_single_area_is_refused(text: str) -> None:
     with pytest.raises(Refusal, match=r"看不出是多少|是亩还是平方米"):
-        typed.parse_area(text)
+        parsing.parse_area(text)
 
 
 def test_a_bare_area_is_in_the_unit_of_its_column() -> None:
-    assert typed.parse_area("3", "亩") == typed.Quantity(200_000)
-    assert typed.parse_area("3", "万平方米") == typed.Quantity(3_000_000)
-    assert typed.parse_area("3㎡", "亩") == typed.Quantity(300, "平方米")
+    assert parsing.parse_area("3", "亩") == parsing.Quantity(200_000)
+    assert parsing.parse_area("3", "万平方米") == parsing.Quantity(3_000_000)
+    assert parsing.parse_area("3㎡", "亩") == parsing.Quantity(300, "平方米")
     with pytest.raises(Refusal):
-        typed.parse_area("3万", "万平方米")
+        parsing.parse_area("3万", "万平方米")
 
 
 def test_the_unit_of_area_in_a_head() -> None:
@@ -132,16 +132,16 @@ def test_the_unit_of_area_in_a_head() -> None:
         "千亩": "",
         "面积": "",
     }
-    assert {head: typed.find_area_unit(head) for head in heads} == heads
+    assert {head: parsing.find_area_unit(head) for head in heads} == heads
 
 
 def test_percentages() -> None:
     written = {"5%": 500, "５％": 500, "2.5 %": 250, "百分之五": 500, "百分之二点五": 250, "千分之五": 50, "0%": 0}
-    assert {text: typed.parse_percent(text).hundredths for text in written} == written
-    assert typed.parse_percent("5", "%") == typed.Quantity(500)
+    assert {text: parsing.parse_percent(text).hundredths for text in written} == written
+    assert parsing.parse_percent("5", "%") == parsing.Quantity(500)
     for text, unit in (("5", ""), ("0.05", "%"), ("3-5%", "%"), ("百分之三四", ""), ("百分之5%", ""), ("5 5%", "")):
         with pytest.raises(Refusal, match="百分号"):
-            typed.parse_percent(text, unit)
+            parsing.parse_percent(text, unit)
 
 
 @pytest.mark.parametrize(
@@ -159,7 +159,7 @@ def test_percentages() -> None:
     ],
 )
 def test_a_term_in_one_text(text: str) -> None:
-    assert typed.parse_date_range(text) == (date(2024, 1, 1), date(2028, 12, 31))
+    assert parsing.parse_date_range(text) == (date(2024, 1, 1), date(2028, 12, 31))
 
 
 @pytest.mark.parametrize(
@@ -167,7 +167,7 @@ def test_a_term_in_one_text(text: str) -> None:
 )
 def test_a_term_without_both_days_in_order_is_refused(text: str) -> None:
     with pytest.raises(Refusal, match=r"看不懂期限|结束日在开始日之前"):
-        typed.parse_date_range(text)
+        parsing.parse_date_range(text)
 
 
 def in_words(number: int) -> str:
@@ -184,17 +184,17 @@ def in_words(number: int) -> str:
 
 @given(st.integers(1, 10**8 - 1))
 def test_any_number_in_words_is_that_number(number: int) -> None:
-    assert typed.parse_money(f"{in_words(number)}元").hundredths == number * 100
+    assert parsing.parse_money(f"{in_words(number)}元").hundredths == number * 100
 
 
 @given(st.text("0125.,零一二两五十百千万亿点元块角分亩半平% -", max_size=9))
 def test_any_text_is_read_or_refused(text: str) -> None:
     for read in (
-        typed.parse_money,
-        typed.parse_area,
-        typed.parse_percent,
-        typed.parse_counted_quantity,
-        typed.parse_date_range,
+        parsing.parse_money,
+        parsing.parse_area,
+        parsing.parse_percent,
+        parsing.parse_counted_quantity,
+        parsing.parse_date_range,
     ):
         with suppress(Refusal):
             read(text)

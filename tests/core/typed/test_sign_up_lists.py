@@ -2,8 +2,8 @@
 
 import pytest
 
+from mulin.core.parsing.sign_up_lists import parse_sign_up_list, read_party
 from mulin.core.refusals import Refusal
-from mulin.core.typed.sign_up_lists import parse_sign_up_list, read_party
 
 PHONE = "13800001234"
 

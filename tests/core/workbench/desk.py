@@ -9,10 +9,10 @@ from django.http import HttpResponse
 from django.urls import path
 
 from mulin.core import gate
-from mulin.core.exports import Disclosure
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.exports.disclosure import Disclosure
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
     BulkAction,

@@ -1,7 +1,7 @@
 import numpy as np
 import pytest
 
-from mulin.engines.reach.chains import contract_segments
+from mulin.engines.reach.contraction import contract_segments
 
 
 def whole(a, b, keep):

@@ -7,7 +7,7 @@ import subprocess
 import sys
 
 from mulin.engines.sample import Ticket, draw_lots, list_hash, list_text
-from mulin.engines.sample.lots import SCRIPT
+from mulin.engines.sample.lottery import SCRIPT
 
 
 def test_the_printed_script_gives_the_same_list_and_the_same_order(tmp_path):

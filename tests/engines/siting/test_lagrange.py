@@ -1,7 +1,6 @@
 import numpy as np
 import pytest
 
-from mulin.engines.siting.exchange import compute_swap_savings, run_local_search
 from mulin.engines.siting.lagrange import (
     FREE,
     IN,
@@ -12,6 +11,7 @@ from mulin.engines.siting.lagrange import (
     fix_sites_by_reduced_cost,
     run_subgradient_ascent,
 )
+from mulin.engines.siting.local_search import compute_swap_savings, run_local_search
 from mulin.engines.siting.problem import build_median_problem
 from tests.engines.siting.questions import every_choice, walks
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import random
 from itertools import pairwise
 
-from mulin.engines.text.showing import ELLIPSIS, EXCERPT_LENGTH, build_search_excerpt, find_match_spans
+from mulin.engines.text.excerpts import ELLIPSIS, EXCERPT_LENGTH, build_search_excerpt, find_match_spans
 from mulin.engines.text.tokens import normal, query
 
 

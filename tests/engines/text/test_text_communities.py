@@ -5,7 +5,7 @@ import scipy.sparse as sp
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from mulin.engines.text.communities import detect_communities
+from mulin.engines.text.graph_clustering import detect_communities
 from mulin.engines.text.neighbours import build_neighbour_graph
 
 

@@ -6,7 +6,7 @@ import numpy as np
 from hypothesis import given
 from hypothesis import strategies as st
 
-from mulin.engines.text.grams import (
+from mulin.engines.text.ngrams import (
     Vocabulary,
     decode_ngram,
     extract_ngrams,

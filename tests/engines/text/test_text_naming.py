@@ -5,9 +5,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from mulin.engines.text.evidence import extract_influential_terms
-from mulin.engines.text.grams import normalize_without_spaces
-from mulin.engines.text.naming import find_shared_phrases
-from mulin.engines.text.sketch import COLUMNS, NGRAMS_PER_MESSAGE, build_message_vectors
+from mulin.engines.text.ngrams import normalize_without_spaces
+from mulin.engines.text.tfidf import COLUMNS, NGRAMS_PER_MESSAGE, build_message_vectors
+from mulin.engines.text.topic_labels import find_shared_phrases
 
 TITLES = ["海棠湾搅拌站太吵", "反对海棠湾建搅拌站", "海棠湾的搅拌站扬尘", "投诉搅拌站在海棠湾旁", "关于海棠湾搅拌站"]
 

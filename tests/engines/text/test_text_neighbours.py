@@ -5,7 +5,7 @@ import pytest
 import scipy.sparse as sp
 
 from mulin.engines.text.neighbours import build_neighbour_graph
-from mulin.engines.text.sketch import build_message_vectors
+from mulin.engines.text.tfidf import build_message_vectors
 from tests.engines.text.street import messages
 
 

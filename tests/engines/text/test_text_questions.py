@@ -6,8 +6,8 @@ import doctest
 
 import pytest
 
-from mulin.engines.text import initials, questions
-from mulin.engines.text.questions import broaden_search_question, parse_search_question
+from mulin.engines.text import initials, query_parsing
+from mulin.engines.text.query_parsing import broaden_search_question, parse_search_question
 from mulin.engines.text.tokens import build_query_from_spellings
 
 
@@ -16,7 +16,7 @@ def finds(typed: str, text: str) -> bool:
 
 
 def test_examples() -> None:
-    assert [doctest.testmod(module).failed for module in (questions, initials)] == [0, 0]
+    assert [doctest.testmod(module).failed for module in (query_parsing, initials)] == [0, 0]
 
 
 @pytest.mark.parametrize(

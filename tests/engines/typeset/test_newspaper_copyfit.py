@@ -5,7 +5,7 @@ from hypothesis import strategies as st
 
 from mulin.engines.typeset.newspaper import LineBlock, break_into_lines, split_after_lines
 from mulin.engines.typeset.newspaper.copyfit import CLOSING, EM, HALF, MARKS, OPENING, CharWidths, flow_into_columns
-from mulin.engines.typeset.newspaper.heads import INSIDE_WORD_COST, HeadlineBreakCosts, break_headline
+from mulin.engines.typeset.newspaper.headlines import INSIDE_WORD_COST, HeadlineBreakCosts, break_headline
 
 WORDS = st.sampled_from(["睦", "邻居", "路灯修好了", "居委会", "Wi-Fi", "0571-8800", "72", "A", "说"])
 SIGNS = st.sampled_from(["", "", "", "，", "。”", "：“", "、", "！", "》", "（", "）", "——", "……", " ", "%"])

@@ -9,7 +9,7 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from mulin.engines.typeset import BadSheet, Blank, Column, Facts, Framed, Noted, Paragraph, marks, pictures, sheet
-from mulin.engines.typeset.press import TEMPLATES
+from mulin.engines.typeset.rendering import TEMPLATES
 from tests.engines.typeset import papers
 from tests.engines.typeset.pdf_text import TOFU, text_of
 

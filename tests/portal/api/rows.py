@@ -6,7 +6,7 @@ from datetime import timedelta
 
 from django.utils import timezone
 
-from mulin.apps.voice.actions import answering, intake, matters
+from mulin.apps.voice.actions import intake, matters, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.records.days import to_local_date
 from tests.world import World
@@ -32,7 +32,7 @@ def matter(world: World, title: str, *, category: str = "shared") -> str:
         by=world.worker,
         now=now,
     )
-    answering.make_commitment(
+    unit_actions.make_commitment(
         number=number, what="修好", due=to_local_date(now) + timedelta(days=2), by=world.unit, now=now
     )
     return number

@@ -19,7 +19,7 @@ from schemathesis import Case
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
 from mulin.apps.voice.views.open311 import endpoints
-from mulin.portal.api import declaring
+from mulin.portal.api import endpoints as api_endpoints
 from mulin.project.wsgi import application
 from tests.apps.voice.open311.conftest import outlined
 from tests.portal.api.rows import make
@@ -33,7 +33,7 @@ schema = schemathesis.openapi.from_wsgi("/api/openapi.json", application)
 def rows(db: None, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     cache.clear()
     make(outlined())
-    for module in (declaring, endpoints):
+    for module in (api_endpoints, endpoints):
         monkeypatch.setattr(module, "A_MINUTE", 1_000_000)
     signals = (request_started, request_finished)
     for signal in signals:  # a server closes its connection after each request; the test's transaction lives on it

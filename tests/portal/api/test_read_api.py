@@ -13,10 +13,10 @@ from django.db import connection
 from django.test import Client
 from django.test.utils import CaptureQueriesContext
 
-from mulin.apps.voice.actions import joining
+from mulin.apps.voice.actions import linking
 from mulin.core.records.models import Entry
-from mulin.portal.api import declaring
-from mulin.portal.api.declaring import list_endpoints
+from mulin.portal.api import endpoints
+from mulin.portal.api.endpoints import list_endpoints
 from tests.browsers import signed_in
 from tests.portal.api.rows import NAME, PHONE, WORDS, make, matter
 from tests.world import NOON, World, build
@@ -97,7 +97,7 @@ def test_one_matter_with_its_timeline(world: World) -> None:
 
 def test_a_merged_matter_says_where_it_went(world: World) -> None:
     first, second, _tree = make(world)
-    joining.merge_matters(number=second, into=first, by=world.worker, now=NOON, reason="同一件")
+    linking.merge_matters(number=second, into=first, by=world.worker, now=NOON, reason="同一件")
     assert got(f"matters/{second}")["merged_into"] == first
     assert second not in [one["number"] for one in got("matters")["items"]]
 
@@ -161,8 +161,8 @@ def test_other_sites_may_read_and_nobody_may_write(world: World) -> None:
 
 
 def test_who_asks_too_often_waits(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(declaring, "REQUESTS_PER_MINUTE", 3)
-    monkeypatch.setattr(declaring.timezone, "now", lambda: NOON)
+    monkeypatch.setattr(endpoints, "REQUESTS_PER_MINUTE", 3)
+    monkeypatch.setattr(endpoints.timezone, "now", lambda: NOON)
     answers = [Client().get(f"{API}/places") for _ in range(5)]
     assert [one.status_code for one in answers] == [200, 200, 200, 429, 429]
     assert answers[-1]["Retry-After"] == "60"

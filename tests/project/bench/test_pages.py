@@ -9,7 +9,7 @@ import pytest
 from mulin.apps.voice.models import Matter, Voice
 from mulin.core.records import checks
 from mulin.project.bench import contract, pages
-from mulin.project.bench.pages import measuring, routes, twins
+from mulin.project.bench.pages import measuring, routes, thread_clones
 from mulin.project.bench.pages.town import SEED, TownSize
 from mulin.project.demo import build
 from tests.queries import no_query_per_row
@@ -29,7 +29,7 @@ def town(requests_inside: None) -> None:
 
 
 def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) -> None:
-    list(twins.clone_up_to_size(TINY.matters, others=10, seed=SEED))
+    list(thread_clones.clone_up_to_size(TINY.matters, others=10, seed=SEED))
     assert Matter.objects.count() == TINY.matters
     found = list(pages.bench_all_pages(TINY, rounds=1, times=1))
     assert contract.list_missing_figures("pages", (figure.name for figure in found if figure.value is not None)) == []
@@ -43,7 +43,7 @@ def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) ->
     few = {figure.name: figure.value for figure in found if figure.name.endswith(".queries")}
     assert {name.partition(".")[0] for name in few} >= LISTS
 
-    list(twins.clone_up_to_size(2 * TINY.matters, others=10, seed=SEED + 1))
+    list(thread_clones.clone_up_to_size(2 * TINY.matters, others=10, seed=SEED + 1))
     assert Matter.objects.count() == 2 * TINY.matters
     assert Voice.objects.count() > 2 * TINY.matters
     assert list(checks.run_integrity_checks()) == []

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-from mulin.project.bench.pages.twins import PayloadRewriter
+from mulin.project.bench.pages.thread_clones import PayloadRewriter
 
 
 def test_ids_are_replaced_where_they_are_keys() -> None:

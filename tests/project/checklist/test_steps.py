@@ -11,7 +11,7 @@ from django.utils import timezone
 from mulin.apps.voice.actions.routes import add_route
 from mulin.apps.voice.models import Route
 from mulin.apps.voice.queries.routes import suggest_units
-from mulin.core.access import pending
+from mulin.core.access import pending_sign_in
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.groups.models import Group
@@ -19,7 +19,7 @@ from mulin.core.groups.queries import list_units_for_place
 from mulin.core.jobs.models import Job
 from mulin.core.places.models import Place
 from mulin.project.checklist.models import Setup
-from mulin.project.steward import create_or_reset_admin
+from mulin.project.create_admin import create_or_reset_admin
 from tests.core.access.signing import sign_in
 
 
@@ -64,7 +64,7 @@ def test_a_backup_from_before_the_residents_ticks_nothing(admin):
 
 
 def test_the_steps_tick_themselves(admin, django_capture_on_commit_callbacks):
-    assert (pending.get_landing_url(Login.objects.get()), list_ticks(admin)) == ("/desk/setup/", [])
+    assert (pending_sign_in.get_landing_url(Login.objects.get()), list_ticks(admin)) == ("/desk/setup/", [])
     save(admin, "communities", lines="1、桂花社区 0571-88001234\n荷塘村")
     assert sorted(Place.objects.values_list("path", "kind")) == [
         ("BG/", "street"),
@@ -106,18 +106,18 @@ def test_the_steps_tick_themselves(admin, django_capture_on_commit_callbacks):
     said = {"community": Place.objects.get(code="GH").pk, "kind": "complaint", "key": "a" * 32, "words": "路灯不亮了"}
     assert Client().post("/say/", said).status_code == 302
     assert len(list_ticks(admin)) == 8
-    assert pending.get_landing_url(Login.objects.get(username="steward")) == "/desk/"
+    assert pending_sign_in.get_landing_url(Login.objects.get(username="steward")) == "/desk/"
 
 
 def test_an_upgraded_installation_does_not_land_there(admin):
     Setup.objects.all().delete()
     create_or_reset_admin(name="周敏", username="steward", street_name="", code="", now=timezone.now())
-    assert pending.get_landing_url(Login.objects.get()) == "/desk/"
+    assert pending_sign_in.get_landing_url(Login.objects.get()) == "/desk/"
 
 
 def test_she_can_put_the_checklist_away(admin):
     admin.post("/desk/setup/end/")
-    assert pending.get_landing_url(Login.objects.get()) == "/desk/"
+    assert pending_sign_in.get_landing_url(Login.objects.get()) == "/desk/"
 
 
 def test_a_doubtful_line_is_named_and_nothing_is_stored(admin):
@@ -153,7 +153,7 @@ def test_the_administrator_of_one_community_has_no_checklist(admin):
     save(admin, "staff", lines="王芳 管理员 荷塘村 wangfang")
     login = Login.objects.get(username="wangfang")
     local = sign_in(Client(), login)
-    assert pending.get_landing_url(login) == "/desk/"
+    assert pending_sign_in.get_landing_url(login) == "/desk/"
     for step in ("", "communities/", "staff/", "units/", "routes/", "phones/", "backup/", "office/", "end/"):
         assert local.get(f"/desk/setup/{step}").status_code == 404, step
 

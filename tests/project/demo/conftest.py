@@ -15,7 +15,7 @@ from django.utils import timezone
 from pytest_django.plugin import DjangoDbBlocker
 
 from mulin.core.records.days import to_local_date
-from mulin.project.demo import build, routine, stories, year
+from mulin.project.demo import build, routine_repairs, stories, year
 from mulin.project.settings import build_database_settings
 
 TODAY = to_local_date(timezone.now())  # as `make demo` builds it: what looks at the clock finds the day it expects
@@ -86,4 +86,4 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 
 @pytest.fixture
 def all_stories() -> list[stories.Story]:
-    return [*stories.load_stories(), *year.load_running_stories(), *routine.load_routine_stories()]
+    return [*stories.load_stories(), *year.load_running_stories(), *routine_repairs.load_routine_stories()]

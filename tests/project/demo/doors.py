@@ -10,8 +10,8 @@ from django.test import Client
 from django.urls import resolve, reverse
 
 from mulin.core.gate import ANONYMOUS
-from mulin.core.pages import may_open_url
-from mulin.project.start import DemoRole
+from mulin.core.web.pages import may_open_url
+from mulin.project.demo_start import DemoRole
 from tests.queries import MOST_REPEATS, find_repeats, statements
 from tests.trust.walking import Page
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date
 
 from mulin.apps.press.models import Article, Photo, State
-from mulin.apps.press.rules import notation
+from mulin.apps.press.rules import article_markup
 from mulin.apps.press.rules.blocks import Heading, LiveFigure, Picture, Points, Quote
 from mulin.core.records import figures
 from mulin.project.demo import articles, build, stories
@@ -15,13 +15,15 @@ NAMED = {plan.name: f"BG/{plan.code}/" for plan in COMMUNITIES} | {"百果街道
 
 
 def test_every_article_reads_as_it_is_meant() -> None:
-    known = notation.MarkupVocabulary(
+    known = article_markup.MarkupVocabulary(
         {str(figure.title): figure.key for figure in figures.list_quotable_figures()}, NAMED, "BG/"
     )
     told = {story.key for story in stories.load_stories()}
     used = set()
     for raw in articles.load_articles():
-        blocks = notation.parse_article_markup(articles.PLACEHOLDER.sub("2026-01-01 到 2026-01-30", raw["text"]), known)
+        blocks = article_markup.parse_article_markup(
+            articles.PLACEHOLDER.sub("2026-01-01 到 2026-01-30", raw["text"]), known
+        )
         used |= {type(block) for block in blocks}
         shown = [block.photo for block in blocks if isinstance(block, Picture)]
         assert sorted(shown) == list(range(1, len(raw.get("photos", ())) + 1)), raw["title"]

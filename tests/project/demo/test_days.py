@@ -14,7 +14,7 @@ from pytest_django.plugin import DjangoDbBlocker
 from mulin.core.records.days import start_of_day
 from mulin.project.cli import main
 from mulin.project.demo import build
-from mulin.project.start import KEEPER, ROLES, DemoRole
+from mulin.project.demo_start import KEEPER, ROLES, DemoRole
 from tests.project.demo.conftest import Home, lives_in
 from tests.project.demo.doors import walk
 

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from mulin.project.demo import build
-from mulin.project.start import ROLES, DemoRole
+from mulin.project.demo_start import ROLES, DemoRole
 from tests.project.demo.doors import walk
 
 STROLLING = {"slip", "card", "office"}  # a stranger, a resident, and who has most verbs; in test_days.py a worker

@@ -19,7 +19,7 @@ from mulin.core.gate import Grant, Viewer
 from mulin.core.jobs.models import Job
 from mulin.core.jobs.running import run_next_job
 from mulin.core.places.queries import get_community_path
-from mulin.project.demo import build, english, papers, telling
+from mulin.project.demo import build, english, newspaper_issues, story_player
 from tests.project.demo.conftest import Home, lives_in
 
 LAMP = "七号楼二楼到三楼灯不亮、扶手断"
@@ -45,7 +45,7 @@ def test_every_matter_and_activity_has_an_english_title(demo: build.DemoInfo) ->
 
 
 def test_an_english_browser_reads_english_titles_in_the_demo_alone(demo: build.DemoInfo, settings: object) -> None:
-    address = f"/search/?q={telling.get_story_number('flagship')}"
+    address = f"/search/?q={story_player.get_story_number('flagship')}"
 
     def read_heading(language: str) -> str:
         page = Client(headers={"accept-language": language}).get(address, follow=True).text
@@ -74,10 +74,10 @@ def test_the_worker_prints_one_issue_however_often_the_demo_starts(
     demo_home: Home, django_db_blocker: DjangoDbBlocker, tmp_path: Path
 ) -> None:
     copy = shutil.copytree(demo_home.database.parent, tmp_path / "copy")
-    papers.register_newspaper_job()
+    newspaper_issues.register_newspaper_job()
     with django_db_blocker.unblock(), lives_in(Home(copy / demo_home.database.name, copy / demo_home.files.name)):
         Job.objects.all().delete()  # last night's jobs, which would run first
         for _start in range(2):
-            papers.enqueue_latest_issue(8123)
+            newspaper_issues.enqueue_latest_issue(8123)
             run_next_job(timezone.now)
         assert list(Issue.objects.values_list("state", "site")) == [("printed", "http://127.0.0.1:8123")]

@@ -9,10 +9,10 @@ from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
 
-from mulin.core.language import format_short_date
+from mulin.core.i18n.language import format_short_date
 from mulin.project.demo import build
-from mulin.project.demo.cast import PASSWORD
-from mulin.project.start import ROLES, choose_receipt_story, find_demo_card_and_pin, get_story_receipt
+from mulin.project.demo.staff import PASSWORD
+from mulin.project.demo_start import ROLES, choose_receipt_story, find_demo_card_and_pin, get_story_receipt
 
 
 @pytest.fixture

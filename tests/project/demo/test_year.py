@@ -12,19 +12,19 @@ from pytest_django.plugin import DjangoDbBlocker
 from mulin.apps.care.models import FollowUp, Helper, Pair, Visit
 from mulin.apps.care.queries.due import filter_overdue_pairs
 from mulin.apps.election.models import Election, Pledge
-from mulin.apps.election.queries.file import load_election_file
+from mulin.apps.election.queries.election_file import load_election_file
 from mulin.apps.timebank.models import Help
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules.matter import Outcome, Phase
-from mulin.core import measuring
 from mulin.core.access.models import Login, RoleGrant
+from mulin.core.indicators import compute
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.queries import HELD_STATES
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
 from mulin.core.records import checks
 from mulin.core.records.days import start_of_day, to_local_date
-from mulin.core.records.definitions import shift_month
+from mulin.core.records.indicator_definitions import shift_month
 from mulin.core.records.models import Attachment, Day, Entry, Measured
 from mulin.project.demo import build, diaries, hotline, year
 from mulin.project.tick import run_minute_tick
@@ -65,7 +65,7 @@ def test_twelve_months_are_kept_and_the_last_is_the_same_when_counted_again(demo
     month = shift_month(demo.today, -1)
     assert Measured.objects.values("month").distinct().count() == 12
     assert Measured.objects.filter(key="respect", place="BG/").count() == 2
-    assert recount.of(measuring.compute_monthly_indicators(month, "BG/")) == recount.Recount(month).sums
+    assert recount.of(compute.compute_monthly_indicators(month, "BG/")) == recount.Recount(month).sums
 
 
 def test_nothing_is_wrong_with_it(demo: build.DemoInfo) -> None:

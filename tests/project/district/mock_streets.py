@@ -17,9 +17,9 @@ from django.utils import timezone
 from mulin.apps.reports.queries.overview import Period
 from mulin.apps.voice.rules.month import Month, parse_month
 from mulin.core.gate import SYSTEM
-from mulin.project.district import actions, reading
+from mulin.project.district import actions, polling
+from mulin.project.district.api_schemas import MONTHLY_COUNTS
 from mulin.project.district.models import Street
-from mulin.project.district.shapes import MONTHLY_COUNTS
 
 TOKEN = "a-token-of-22-signs_ab"
 
@@ -126,4 +126,4 @@ def mock_streets() -> Iterator[Callable[[str], MockStreet]]:
 
 
 def read_all() -> None:
-    reading.poll_streets(list(Street.objects.filter(removed_at=None)), timezone.now())
+    polling.poll_streets(list(Street.objects.filter(removed_at=None)), timezone.now())

@@ -15,7 +15,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.jobs import running
 from mulin.core.jobs.models import Job
 from mulin.core.refusals import Refusal
-from mulin.project.district import actions, client, reading
+from mulin.project.district import actions, client, polling
 from mulin.project.district.addresses import parse_street_url
 from mulin.project.district.models import Alarm, Street
 from mulin.project.upkeep.alerts import list_grave_problems
@@ -211,7 +211,7 @@ def test_the_hourly_job_reads_every_street_and_the_page_asks_no_more_for_more(st
     streets[0].instead["status"] = 500
     now = timezone.now()
     for _twice in range(2):
-        reading.queue_hourly_poll(now)
+        polling.queue_hourly_poll(now)
     assert running.run_next_job(timezone.now).told == '{"answered":6,"silent":1}'
     assert (Job.objects.count(), total(office)[0]) == (1, 12)
     with statements() as many:
@@ -230,7 +230,7 @@ def test_the_administrator_adds_a_street_in_the_browser(start, world):
 
 
 def test_an_ordinary_street_sees_none_of_it(office, settings):
-    reading.queue_hourly_poll(timezone.now())
+    polling.queue_hourly_poll(timezone.now())
     assert not Job.objects.exists()
     assert PAGE not in office.get("/desk/menu/").text
     assert [office.get(PAGE + path).status_code for path in ("", "streets/", "methods/")] == [404] * 3

@@ -8,7 +8,7 @@ from django.utils import timezone
 
 from mulin.core.gate import SYSTEM
 from mulin.core.records import checks
-from mulin.project.district import actions, reading
+from mulin.project.district import actions, polling
 from mulin.project.district.fetching import PollRequest, fetch_street_reading
 from mulin.project.district.models import Alarm, Street, WitnessedCode
 from mulin.project.upkeep.alerts import list_grave_problems
@@ -77,7 +77,7 @@ def test_an_overtaken_answer_is_dropped(start):
     early = fetch_street_reading(PollRequest(street.address, TOKEN, ["2026-01", "2026-02"], row.head_seq))
     street.entries.append(digest("new"))
     read_all()
-    reading.store_poll_result(row, early, timezone.now())
+    polling.store_poll_result(row, early, timezone.now())
     assert (Alarm.objects.count(), Street.objects.get().head_seq) == (0, 6)
 
 

@@ -8,7 +8,7 @@ from mulin.core.gate import SYSTEM
 from mulin.project.imports import history, undoing
 from mulin.project.imports.lists import IMPORT_TYPES, import_list, prepare_import_draft
 from mulin.project.imports.models import Import
-from mulin.project.imports.returned import strip_reasons_and_examples
+from mulin.project.imports.rejected_rows import strip_reasons_and_examples
 from mulin.project.spreadsheet import read_spreadsheet
 from mulin.project.spreadsheet.fields import guess_column_mapping
 

@@ -6,8 +6,8 @@ from datetime import timedelta
 from typing import Any
 
 from mulin.apps.collective.actions.books import open_books
-from mulin.apps.sharing.actions.setup import open_lending_station
-from mulin.project import messages
+from mulin.apps.sharing.actions.stations import open_lending_station
+from mulin.project import message_import
 from mulin.project.imports import history, lists, undoing, workbooks
 from mulin.project.imports.models import Import
 from mulin.project.spreadsheet import read_spreadsheet
@@ -21,7 +21,7 @@ UNCHECKED = {
     lists.prepare_import_draft: Open("it writes nothing"),
     workbooks.find_unfinished_workbook: Open("it writes nothing"),
     workbooks.list_sheet_choices: Open("it writes nothing"),
-    messages.import_messages_file: Open("only the operator's command calls it, and `bring_in` checks each row"),
+    message_import.import_messages_file: Open("only the operator's command calls it, and `bring_in` checks each row"),
     undoing.undo_next_batch: Step(undoing.undo_whole_import),
 }
 LISTS = {  # by kind: who may bring it in, and a list of one row

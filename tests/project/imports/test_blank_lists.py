@@ -6,7 +6,7 @@ import pytest
 from django.utils import timezone, translation
 
 from mulin.apps.collective.actions.books import open_books
-from mulin.core.csv_export import build_csv
+from mulin.core.exports.spreadsheets import build_csv
 from mulin.core.gate import SYSTEM
 from mulin.project.imports import hints
 from mulin.project.imports.lists import IMPORT_TYPES

@@ -7,8 +7,8 @@ from django.utils import translation
 
 from mulin.project.imports.lists import IMPORT_TYPES, ImportType
 from mulin.project.spreadsheet import SheetCell, read_spreadsheet
-from mulin.project.spreadsheet.field import ImportField
 from mulin.project.spreadsheet.fields import FACILITIES, PEOPLE, VOICES, find_ambiguous_fields, guess_column_mapping
+from mulin.project.spreadsheet.import_field import ImportField
 
 YEAR, COMMUNITY = (next(one for one in PEOPLE if one.code == code) for code in ("birth_year", "community"))
 WHEELS = next(one for one in FACILITIES if one.code == "step_free")

@@ -8,10 +8,10 @@ from django.urls import reverse
 
 from mulin.core.gate import SYSTEM
 from mulin.core.places.models import Facility
+from mulin.project.imports.coordinates import detect_coordinate_system
 from mulin.project.imports.journal import ImportJournal
 from mulin.project.imports.lists import IMPORT_TYPES, import_list
 from mulin.project.imports.plan import ImportPlan
-from mulin.project.imports.points import detect_coordinate_system
 from mulin.project.spreadsheet import read_spreadsheet
 from mulin.project.spreadsheet.fields import guess_column_mapping
 from tests.browsers import signed_in

@@ -9,7 +9,7 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.core.gate import SYSTEM
-from mulin.core.places import walking
+from mulin.core.places import walking_network
 from mulin.core.places.actions import add_place
 from mulin.core.places.models import Facility, Place
 from mulin.core.practices.state import get_feature_switches
@@ -63,7 +63,7 @@ def world() -> World:
     cache.clear()
     made = build()
     Place.objects.update(lat_e7=None, lon_e7=None)
-    walking.invalidate_walking_map()
+    walking_network.invalidate_walking_map()
     office = signed_in("office-1", "office", made.street)
     upload(office, MAP)
     assert office.get(FACILITIES).status_code == 302, "the map is not in use yet"

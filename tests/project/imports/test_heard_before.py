@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 
 import pytest
 
-from mulin.apps.voice.actions import intake, mistaken
+from mulin.apps.voice.actions import intake, voiding
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Voice
 from mulin.core.gate import SYSTEM
@@ -124,7 +124,7 @@ def test_what_an_earlier_version_brought_in_is_known(world: World, own: str) -> 
 def test_what_was_undone_comes_in_again(world: World) -> None:
     text = HOTLINE + "2025110011,王女士,2025/11/3 9:05,灯不亮\n"
     bring(text, world.gh)
-    mistaken.void_mistaken_voice(number=Voice.objects.get().thread.number, by=SYSTEM, now=NOON)
+    voiding.void_mistaken_voice(number=Voice.objects.get().thread.number, by=SYSTEM, now=NOON)
     assert counts(bring(text, world.gh)) == (1, 0, 0)
 
 

@@ -21,12 +21,12 @@ from mulin.core.gate import SYSTEM
 from mulin.core.jobs.running import run_next_job
 from mulin.core.places.models import Place
 from mulin.core.records import checks
-from mulin.project import messages
+from mulin.project import message_import
 from mulin.project.imports.journal import ImportJournal
 from mulin.project.imports.lists import IMPORT_TYPES
 from mulin.project.imports.models import Import
 from mulin.project.imports.voices import VoicesImport
-from mulin.project.spreadsheet import kinds  # noqa: F401 - loaded once, not by every child
+from mulin.project.spreadsheet import file_formats  # noqa: F401 - loaded once, not by every child
 from tests.browsers import signed_in
 from tests.outside import nursery
 from tests.world import NOON, build
@@ -51,9 +51,9 @@ def every(last: int) -> list[str]:
     return sorted(f"第 {n} 盏灯不亮" for n in range(last))
 
 
-def bring(path: Path) -> messages.MessageImportResult:
+def bring(path: Path) -> message_import.MessageImportResult:
     place = Place.objects.get(path="BG/GH/")
-    return messages.import_messages_file(path, place=place, by=SYSTEM, now=NOON, chosen={}, dry=False)
+    return message_import.import_messages_file(path, place=place, by=SYSTEM, now=NOON, chosen={}, dry=False)
 
 
 def child(word: str) -> None:
@@ -69,7 +69,7 @@ def child(word: str) -> None:
         time.sleep(0.02)
 
     VoicesImport.write = aloud  # type: ignore[method-assign]
-    messages.BATCH, IMPORT_TYPES["voices"] = SOME, replace(IMPORT_TYPES["voices"], batch=SOME)
+    message_import.BATCH, IMPORT_TYPES["voices"] = SOME, replace(IMPORT_TYPES["voices"], batch=SOME)
     hours, _, where = word.partition(" ")
     if hours == "command":
         bring(Path(where))
@@ -103,7 +103,7 @@ def test_who_is_killed_in_the_middle_loses_nothing_and_doubles_nothing(tmp_path:
 
 @pytest.mark.django_db(transaction=True)
 def test_two_who_bring_in_overlapping_months_at_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(messages, "BATCH", SOME)
+    monkeypatch.setattr(message_import, "BATCH", SOME)
     build()
     start = threading.Barrier(2)
 

@@ -13,7 +13,7 @@ from django.utils import timezone
 from mulin.apps.voice.models import Voice
 from mulin.core.jobs.running import run_next_job
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.records import checks
 from mulin.project.imports import staging
 from mulin.project.imports.lists import IMPORT_TYPES

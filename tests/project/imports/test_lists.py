@@ -8,8 +8,8 @@ from mulin.core.places import queries
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.models import Kind, Place
 from mulin.core.refusals import Refusal
-from mulin.project.imports.atlas import PlaceIndex
 from mulin.project.imports.lists import IMPORT_TYPES, import_list
+from mulin.project.imports.place_index import PlaceIndex
 from mulin.project.imports.plan import Wrong
 from mulin.project.spreadsheet import Sheet, SheetCell, SheetRow, read_spreadsheet
 from mulin.project.spreadsheet.fields import guess_column_mapping

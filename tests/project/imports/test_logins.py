@@ -8,7 +8,7 @@ import pytest
 from django.utils import timezone
 
 from mulin.core.access import actions
-from mulin.core.access.actions.slips import list_logins_without_password
+from mulin.core.access.actions.initial_passwords import list_logins_without_password
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.refusals import WrongPassword
 from mulin.core.gate import SYSTEM, Grant, Viewer

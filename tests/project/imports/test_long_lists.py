@@ -19,10 +19,10 @@ from mulin.core.jobs.models import Job, State
 from mulin.core.jobs.running import run_next_job
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
-from mulin.project.imports import background, past, preview, staging
+from mulin.project.imports import background, history_views, preview, staging
 from mulin.project.imports.lists import IMPORT_TYPES
 from mulin.project.imports.models import Import
-from mulin.project.spreadsheet import kinds  # noqa: F401 - loaded once, not by every child
+from mulin.project.spreadsheet import file_formats  # noqa: F401 - loaded once, not by every child
 from tests.core.nouns import Street, build, client
 from tests.outside import nursery
 
@@ -48,7 +48,7 @@ def worker(town: Street) -> Any:
 @pytest.fixture(autouse=True)
 def _small_limits(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(preview, "MAX_INLINE_ROWS", 50)
-    monkeypatch.setattr(past, "MAX_INLINE_UNDO_ROWS", 50)
+    monkeypatch.setattr(history_views, "MAX_INLINE_UNDO_ROWS", 50)
     monkeypatch.setitem(IMPORT_TYPES, "people", replace(IMPORT_TYPES["people"], batch=BATCH))
 
 

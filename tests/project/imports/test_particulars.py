@@ -14,7 +14,7 @@ from mulin.project.imports import staging, undoing
 from mulin.project.imports.journal import compute_row_checksum
 from mulin.project.imports.lists import IMPORT_TYPES
 from mulin.project.imports.models import Import, Made
-from mulin.project.imports.readings import build_parsed_preview
+from mulin.project.imports.value_descriptions import build_parsed_preview
 from tests.core.nouns import NOW, build
 from tests.project.imports.answering import ask, bring, undo_last
 

@@ -11,12 +11,12 @@ from hypothesis import strategies as st
 from openpyxl.styles import Font
 
 from mulin.core.gate import SYSTEM
-from mulin.project.imports import returned
+from mulin.project.imports import rejected_rows
 from mulin.project.imports.lists import IMPORT_TYPES, prepare_import_draft
-from mulin.project.imports.memory import RememberedChoices
 from mulin.project.imports.plan import RowProblem
 from mulin.project.imports.quantities import list_quantity_columns
-from mulin.project.imports.readings import build_parsed_preview
+from mulin.project.imports.remembered_choices import RememberedChoices
+from mulin.project.imports.value_descriptions import build_parsed_preview
 from mulin.project.spreadsheet import read_spreadsheet
 from tests.apps.collective.village import Village
 from tests.project.spreadsheet.files import xlsx
@@ -100,7 +100,7 @@ def as_csv(rows, encoding="utf-8"):
 
 def read_list(kind, data, place, choose=None, memory=None):
     """The sheet, its draft and its plan; `choose` answers the questions that it gives an answer for."""
-    sheet, answers = returned.strip_reasons_and_examples(read_spreadsheet(data)), {}
+    sheet, answers = rejected_rows.strip_reasons_and_examples(read_spreadsheet(data)), {}
     columns = (
         (memory or RememberedChoices())
         .with_returned_columns(sheet)
@@ -189,11 +189,11 @@ def test_a_returned_file_reads_exactly_as_its_original(village, kind, data):
     back = [line.number for line in draft.sheet.lines if data.draw(st.booleans()) or line is draft.sheet.lines[-1]]
     if not back:
         return
-    file = returned.build_rejected_rows_file(
+    file = rejected_rows.build_rejected_rows_file(
         original,
         sheet,
         [RowProblem(line, "", "要改，请核对。") for line in back],
-        choices=returned.collect_choices_to_embed(sheet.head, draft),
+        choices=rejected_rows.collect_choices_to_embed(sheet.head, draft),
         quantities=[column for _code, column, _measure in list_quantity_columns(draft)],
     )
     *_rest, again, plan_again = read_list(kind, file.data, village.place, memory=by_hand)

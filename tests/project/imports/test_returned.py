@@ -4,7 +4,7 @@ import openpyxl
 import pytest
 
 from mulin.project.imports.plan import RowProblem
-from mulin.project.imports.returned import build_rejected_rows_file, strip_reasons_and_examples
+from mulin.project.imports.rejected_rows import build_rejected_rows_file, strip_reasons_and_examples
 from mulin.project.spreadsheet import read_spreadsheet
 
 LIST = "编号,姓名,备注\n007,王桂芳,=1+1\n008,李建国,\n"

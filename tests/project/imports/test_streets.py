@@ -9,8 +9,8 @@ import pytest
 from django.core.cache import cache
 from django.utils import timezone
 
-from mulin.apps.nearby.queries import circle
-from mulin.core.places import walking
+from mulin.apps.nearby.queries import walking_times
+from mulin.core.places import walking_network
 from mulin.core.places.models import Facility, Kind, Place, Survey
 from mulin.core.records import checks
 from mulin.core.records.models import Entry
@@ -51,11 +51,12 @@ def test_a_fresh_installation_walks_at_once(file: Path) -> None:
     assert (home.name, home.path) == ("长街 7号", "SG/SGA/1/")
     shop = Facility.objects.get()
     assert (shop.need, shop.name, shop.step_free, shop.hours != "") == ("pharmacy", "长街药房", "yes", True)
-    ground = walking.load_walking_map(timezone.now())
+    ground = walking_network.load_walking_map(timezone.now())
     assert ground
     assert ground.credit == "© OpenStreetMap contributors"
     near = {
-        one.need.code: one for one in circle.list_nearest_facilities(circle.compute_walking_times(ground, "adult"), 0)
+        one.need.code: one
+        for one in walking_times.list_nearest_facilities(walking_times.compute_walking_times(ground, "adult"), 0)
     }
     assert near["pharmacy"].facility == shop
     assert 4 <= near["pharmacy"].minutes <= 6, "four hundred metres"

@@ -20,7 +20,7 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.project.imports.journal import ImportJournal
 from mulin.project.imports.people import PeopleImport
-from mulin.project.imports.residents import ResidentIndex
+from mulin.project.imports.resident_index import ResidentIndex
 from mulin.project.spreadsheet import read_spreadsheet
 from mulin.project.spreadsheet.fields import PEOPLE, guess_column_mapping
 from tests.core.nouns import NOW, Street, build

@@ -14,7 +14,7 @@ from mulin.apps.voice.models import Voice
 from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Person
 from mulin.core.records import checks
-from mulin.project import messages
+from mulin.project import message_import
 from mulin.project.imports.people import PeopleImport
 from mulin.project.spreadsheet import ALL_ROWS, read_spreadsheet
 from mulin.project.spreadsheet.fields import PEOPLE, guess_column_mapping
@@ -70,7 +70,7 @@ def test_a_message_file_broken_in_every_way(tmp_path: Path, world: World) -> Non
     rows, how = broken(1)
     path = file_of(tmp_path / "m.csv", rows, "gb18030")
     given = {"place": world.gh, "by": SYSTEM, "now": NOON, "chosen": {}, "dry": False}
-    outcome = messages.import_messages_file(path, **given)
+    outcome = message_import.import_messages_file(path, **given)
     bad = {index + 2 for index, kind in how.items() if kind not in {"good", "rare signs", "twice"}}
     named = Counter(line for line, _why, _cells in outcome.rejected)
     assert set(named) == bad
@@ -78,10 +78,10 @@ def test_a_message_file_broken_in_every_way(tmp_path: Path, world: World) -> Non
     assert all(re.search("[一-龥]{3}", why) for _line, why, _cells in outcome.rejected)
     assert outcome.read == ROWS == outcome.new + outcome.known + len(outcome.rejected)
     assert outcome.new == Voice.objects.count() == ROWS - len(bad)
-    again = messages.import_messages_file(path, **given)
+    again = message_import.import_messages_file(path, **given)
     assert (again.new, Voice.objects.count()) == (0, outcome.new)
     back = tmp_path / "back.csv"
-    messages.write_rejects_file(back, outcome)
+    message_import.write_rejects_file(back, outcome)
     assert len(list(csv.reader(back.read_text("utf-8-sig").splitlines()))) >= len(outcome.rejected)
     assert list(checks.run_integrity_checks()) == []
 

@@ -9,7 +9,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Person
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.records.days import ZONE
-from mulin.project.imports.atlas import PlaceIndex
+from mulin.project.imports.place_index import PlaceIndex
 from tests import world
 from tests.core.nouns import NOW, build
 from tests.project.imports.test_heard_before import bring

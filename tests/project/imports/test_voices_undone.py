@@ -12,7 +12,7 @@ from mulin.apps.voice.actions import intake
 from mulin.apps.voice.models import Voice
 from mulin.core.gate import SYSTEM
 from mulin.core.records import checks
-from mulin.project import messages
+from mulin.project import message_import
 from mulin.project.imports import undoing
 from mulin.project.imports.models import Import
 from tests.browsers import signed_in
@@ -83,8 +83,8 @@ def test_what_the_command_brought_in_can_be_undone(world: World, tmp_path: Path)
     path = tmp_path / "热线.csv"
     path.write_text(HEAD + ROWS, encoding="utf-8")
     given = {"place": world.gh, "by": SYSTEM, "now": NOON, "chosen": {}}
-    assert messages.import_messages_file(path, dry=True, **given).source is None
-    source = messages.import_messages_file(path, dry=False, **given).source
+    assert message_import.import_messages_file(path, dry=True, **given).source is None
+    source = message_import.import_messages_file(path, dry=False, **given).source
     assert source is not None
     assert (str(source), source.new, source.state) == ("热线.csv", 3, Import.State.DONE)
     assert undoing.undo_whole_import(source, by=SYSTEM, now=later(hours=1)).state == Import.State.UNDONE

@@ -6,8 +6,8 @@ import pytest
 
 from mulin.core.gate import SYSTEM
 from mulin.core.places.models import Place
+from mulin.project.imports.location_parser import LocationResolver
 from mulin.project.imports.plan import Wrong
-from mulin.project.imports.whereabouts import LocationResolver
 from tests.world import World, build
 
 

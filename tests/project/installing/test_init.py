@@ -19,13 +19,13 @@ from django.test.client import BOUNDARY, MULTIPART_CONTENT, encode_multipart
 from django.utils import timezone
 from django_otp.oath import totp
 
-from mulin.core.access.actions.first_steward import create_first_admin_link
+from mulin.core.access.actions.first_admin import create_first_admin_link
 from mulin.core.access.models import Login, SecondFactor
 from mulin.core.records.models import Once
-from mulin.project import settings_file, steward
+from mulin.project import create_admin, settings_file
+from mulin.project.django_setup import NotReady
 from mulin.project.installing.address import parse_site_address
 from mulin.project.installing.service_files import render_caddyfile
-from mulin.project.ready import NotReady
 from tests.core.access.signing import code
 from tests.served import PATIENCE, free_port, started
 
@@ -64,7 +64,7 @@ def test_settings_keep_other_lines_and_odd_values(tmp_path: Path) -> None:
 @pytest.mark.django_db
 def test_the_link_survives_a_preview_and_a_weak_password_and_works_once(client: Client) -> None:
     now = timezone.now()
-    steward.get_or_create_street("百果街道", "BG", now)
+    create_admin.get_or_create_street("百果街道", "BG", now)
     for dead in (create_first_admin_link(now=now), create_first_admin_link(now=now - timedelta(hours=72))):
         client.get("/in/first/", {"t": dead})
         assert client.post("/in/first/", HERS).status_code == 422

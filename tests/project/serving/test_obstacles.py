@@ -14,12 +14,12 @@ from django.utils import timezone
 
 from mulin.core.records import retention
 from mulin.core.records.models import Once
-from mulin.project import faults
+from mulin.project import command_errors
 from mulin.project.cli import main
 from mulin.project.demo import build
-from mulin.project.demo.telling import build_story_form_token
-from mulin.project.ready import NotReady
-from mulin.project.serving import command, obstacles, starting
+from mulin.project.demo.story_player import build_story_form_token
+from mulin.project.django_setup import NotReady
+from mulin.project.serving import command, preflight, startup
 
 
 @pytest.fixture(autouse=True)
@@ -28,23 +28,23 @@ def _production(settings: object, db: None) -> None:
 
 
 def test_nothing_stands_in_the_way_of_a_sound_installation() -> None:
-    assert obstacles.find_startup_obstacle() == ""
+    assert preflight.find_startup_obstacle() == ""
 
 
 def test_only_production(settings: object) -> None:
     settings.PRODUCTION = False  # type: ignore[attr-defined]
-    assert obstacles.find_startup_obstacle() == obstacles.NOT_PRODUCTION
+    assert preflight.find_startup_obstacle() == preflight.NOT_PRODUCTION
 
 
 def test_no_server_that_nobody_could_reach(settings: object) -> None:
     settings.ALLOWED_HOSTS = []  # type: ignore[attr-defined]
-    assert obstacles.find_startup_obstacle() == obstacles.NO_HOSTS
+    assert preflight.find_startup_obstacle() == preflight.NO_HOSTS
 
 
 def test_no_demo() -> None:
     built = build.DemoInfo(timezone.localdate(), 1, 3000, 5)
     Once.objects.create(key=build.BUILT_KEY, result=built.text, at=timezone.now())
-    assert obstacles.find_startup_obstacle() == obstacles.DEMO
+    assert preflight.find_startup_obstacle() == preflight.DEMO
 
 
 def test_a_demo_is_known_however_old_it_grows() -> None:
@@ -56,13 +56,13 @@ def test_a_demo_is_known_however_old_it_grows() -> None:
     assert kept is not None
     assert retention.delete_expired_batch(kept, now=timezone.now()) == 1
     assert set(Once.objects.values_list("key", flat=True)) == {build.BUILT_KEY, build_story_form_token("a-story")}
-    assert obstacles.find_startup_obstacle() == obstacles.DEMO
+    assert preflight.find_startup_obstacle() == preflight.DEMO
 
 
 def test_no_database_that_is_behind() -> None:
     MigrationRecorder.Migration.objects.filter(app="voice").order_by("-pk").first().delete()
-    assert "mulin migrate" in obstacles.find_startup_obstacle()
-    assert "1 migrations" in obstacles.find_startup_obstacle()
+    assert "mulin migrate" in preflight.find_startup_obstacle()
+    assert "1 migrations" in preflight.find_startup_obstacle()
 
 
 def test_no_database_that_does_not_answer(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -70,7 +70,7 @@ def test_no_database_that_does_not_answer(monkeypatch: pytest.MonkeyPatch) -> No
         raise OperationalError
 
     monkeypatch.setattr(build, "find_installed_demo", silent)
-    assert obstacles.find_startup_obstacle() == faults.UNREACHABLE
+    assert preflight.find_startup_obstacle() == command_errors.UNREACHABLE
 
 
 def test_a_port_that_is_taken_is_seen() -> None:
@@ -86,19 +86,19 @@ def test_a_port_that_is_taken_is_seen() -> None:
 @pytest.mark.parametrize("words", ["migrate", "verify", "backup", "reindex", "steward 周敏", "import undo", "check"])
 def test_a_database_of_a_newer_version_is_refused(words: str, capsys: pytest.CaptureFixture[str]) -> None:
     MigrationRecorder.Migration.objects.create(app="voice", name="9999_later")
-    assert "voice.9999_later" in obstacles.find_startup_obstacle()
+    assert "voice.9999_later" in preflight.find_startup_obstacle()
     assert main(words.split()) == 2
     assert "A newer version" in "".join(capsys.readouterr())
 
 
 def test_an_outside_app_that_was_taken_out_is_no_newer_version() -> None:
     MigrationRecorder.Migration.objects.create(app="gardens", name="0001_initial")
-    assert obstacles.find_startup_obstacle() == ""
+    assert preflight.find_startup_obstacle() == ""
 
 
 @pytest.fixture
 def pauses(monkeypatch: pytest.MonkeyPatch) -> Mock:
-    monkeypatch.setattr(starting, "sleep", sleep := Mock(side_effect=[None] * 5))
+    monkeypatch.setattr(startup, "sleep", sleep := Mock(side_effect=[None] * 5))
     monkeypatch.setattr("django.db.connections.close_all", Mock())
     return sleep
 
@@ -108,9 +108,13 @@ def test_a_late_database_and_a_full_disk_are_waited_for(pauses: Mock, monkeypatc
     monkeypatch.setattr(build, "find_installed_demo", Mock(side_effect=[*late, None, None]))
     collect = Mock(side_effect=[OSError(errno.ENOSPC, "full"), None])
     monkeypatch.setattr("django.core.management.call_command", collect)
-    starting.wait_until_ready(static=True)
+    startup.wait_until_ready(static=True)
     said = capsys.readouterr().err
-    assert (pauses.call_count, said.count(faults.UNREACHABLE), said.count(faults.DISK_FULL)) == (3, 1, 1)
+    assert (pauses.call_count, said.count(command_errors.UNREACHABLE), said.count(command_errors.DISK_FULL)) == (
+        3,
+        1,
+        1,
+    )
     assert [call.kwargs["clear"] for call in collect.mock_calls] == [False, True], "half-written files are not kept"
 
 
@@ -119,5 +123,5 @@ def test_a_wrong_password_is_not_waited_for(pauses: Mock, monkeypatch: pytest.Mo
         build, "find_installed_demo", Mock(side_effect=OperationalError("password authentication failed"))
     )
     with pytest.raises(NotReady, match="rejects the role"):
-        starting.wait_until_ready(static=False)
+        startup.wait_until_ready(static=False)
     assert not pauses.called

@@ -13,15 +13,15 @@ from django.db import OperationalError
 
 from mulin.core.jobs.models import Job, State
 from mulin.core.jobs.work import JobRun
-from mulin.project.serving import working
+from mulin.project.serving import worker
 from tests.core.jobs.rows import ask, count, counted, know, say
 from tests.outside import nursery
 
 
 def child(word: str) -> None:
     """In a process of its own: a worker with one job that reckons for ever, within a step or outside of one."""
-    working.STOP_GRACE_SECONDS = 0.2
-    working.run_minute_tick = lambda _now: None
+    worker.STOP_GRACE_SECONDS = 0.2
+    worker.run_minute_tick = lambda _now: None
 
     def for_ever(work: JobRun) -> None:
         with work.step(done=1, size=2, row=1):
@@ -35,7 +35,7 @@ def child(word: str) -> None:
         time.sleep(600)
 
     know(for_ever)
-    working.run_worker_loop(working.install_stop_handlers())
+    worker.run_worker_loop(worker.install_stop_handlers())
     say("ended")
 
 
@@ -74,9 +74,9 @@ def test_a_database_in_trouble_does_not_end_the_worker(monkeypatch: pytest.Monke
             stop.set()
         raise OperationalError
 
-    monkeypatch.setattr(working, "run_minute_tick", tick)
-    monkeypatch.setattr(working, "run_next_job", run_one)
-    monkeypatch.setattr(working, "ERROR_BACKOFF_SECONDS", 0)
-    monkeypatch.setattr(working.connections, "close_all", lambda: None)
-    working.run_worker_loop(stop)
+    monkeypatch.setattr(worker, "run_minute_tick", tick)
+    monkeypatch.setattr(worker, "run_next_job", run_one)
+    monkeypatch.setattr(worker, "ERROR_BACKOFF_SECONDS", 0)
+    monkeypatch.setattr(worker.connections, "close_all", lambda: None)
+    worker.run_worker_loop(stop)
     assert seen == ["tick", "look", "look", "look"]

@@ -11,8 +11,8 @@ from mulin.core.jobs.models import Job
 from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.models import Day
 from mulin.project import nightly
-from mulin.project.serving import working
-from mulin.project.serving.clock import ClockJumpDetector
+from mulin.project.serving import worker
+from mulin.project.serving.clock_jumps import ClockJumpDetector
 from tests.project.homes import settle
 
 pytestmark = pytest.mark.django_db
@@ -24,7 +24,7 @@ def test_no_day_is_sealed_while_the_clock_is_ahead(time_machine) -> None:
     now, watch, sealed = timezone.now(), ClockJumpDetector(), []
     for ahead in (timedelta(0), MONTH, timedelta(0)):
         time_machine.move_to(now + ahead, tick=False)
-        working._tick_if_clock_trusted(watch)
+        worker._tick_if_clock_trusted(watch)
         sealed.append((Day.objects.count(), watch.jumped))
     assert sealed == [(3, False), (3, True), (3, False)]
 

@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from mulin.core.csv_export import build_csv, escape_formula
+from mulin.core.exports.spreadsheets import build_csv, escape_formula
 from mulin.project.spreadsheet import BROKEN, read_spreadsheet
 from tests.project.spreadsheet.files import texts
 

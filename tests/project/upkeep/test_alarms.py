@@ -10,7 +10,7 @@ from django.utils import translation
 
 from mulin.project.backup.status import BackupSummary, DrillResult
 from mulin.project.upkeep.alarms import list_operator_alarms
-from mulin.project.upkeep.facts import SystemStatus, VerificationResult
+from mulin.project.upkeep.system_status import SystemStatus, VerificationResult
 
 NOW = datetime(2026, 11, 24, 4, tzinfo=UTC)
 HOUR = timedelta(hours=1)

@@ -12,7 +12,7 @@ from mulin.core import jobs
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.jobs import running
 from mulin.core.jobs.models import Job, State
-from mulin.core.records import owed
+from mulin.core.records import tasks
 from mulin.core.records.days import ZONE
 from mulin.project.upkeep import alerts
 from tests.project.imports.test_import_pages import client
@@ -30,13 +30,13 @@ def _failed(db: None, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_it_waits_for_the_steward_until_a_night_goes_well() -> None:
-    [task] = owed.list_open_tasks(STEWARD, now=NIGHT)
+    [task] = tasks.list_open_tasks(STEWARD, now=NIGHT)
     assert (task.due, task.url.partition("?")[2]) == (NIGHT.date(), "state=failed")
-    assert owed.list_open_tasks(Viewer(ref="login:2"), now=NIGHT) == []
+    assert tasks.list_open_tasks(Viewer(ref="login:2"), now=NIGHT) == []
     later = jobs.enqueue_job("backup", by=SYSTEM, now=NIGHT)
-    assert owed.list_open_tasks(STEWARD, now=NIGHT) == [task]
+    assert tasks.list_open_tasks(STEWARD, now=NIGHT) == [task]
     Job.objects.filter(pk=later.pk).update(state=State.DONE)
-    assert owed.list_open_tasks(STEWARD, now=NIGHT) == []
+    assert tasks.list_open_tasks(STEWARD, now=NIGHT) == []
 
 
 def test_the_steward_lands_on_it() -> None:

@@ -8,16 +8,16 @@ from datetime import time, timedelta
 from functools import partial
 from typing import TYPE_CHECKING
 
-from mulin.apps.culture.actions import dates, planning, signing
+from mulin.apps.culture.actions import dates, planning, sign_ups
 from mulin.apps.culture.actions.dates import OccasionPlan
 from mulin.apps.culture.models import Activity, SignUp
 from mulin.apps.nearby.actions import facilities
-from mulin.apps.sharing.actions import lending, reserving, waiting
+from mulin.apps.sharing.actions import lending, reservations, waiting_list
 from mulin.apps.sharing.models import Copy, Loan
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings import actions as meetings
 from mulin.core.notifications import following
-from mulin.core.people.actions import merging, moving
+from mulin.core.people.actions import merging, moves
 from mulin.core.people.models import Person
 from mulin.core.records.days import to_local_date
 from tests.project.year.street import Story, StuckError
@@ -74,16 +74,16 @@ def _change_a_date(street: Street, activity: Activity, first: dict[int, Occasion
 def _sign_up(street: Street, activity: Activity, people: list[Person]) -> None:
     for person in people:
         with suppress(StuckError), street.shown_to(person, activity.title):
-            street.do(signing.sign_up_party, number=activity.number, party=[person])
+            street.do(sign_ups.sign_up_party, number=activity.number, party=[person])
 
 
 def _give_back_and_accept(street: Street, activity: Activity) -> None:
     rows = SignUp.objects.filter(activity=activity).select_related("person").order_by("pk")
     if (placed := list(rows.filter(state="in"))) and street.chance(0.3):
-        _try(partial(street.do, signing.cancel_sign_up, number=activity.number, code=street.dice.choice(placed).code))
+        _try(partial(street.do, sign_ups.cancel_sign_up, number=activity.number, code=street.dice.choice(placed).code))
     for row in rows.filter(state="offered"):
         if activity.title in street.listener(row.person).answer_by and street.chance(0.3):
-            _try(partial(street.do, signing.accept_offered_place, number=activity.number, code=row.code))
+            _try(partial(street.do, sign_ups.accept_offered_place, number=activity.number, code=row.code))
 
 
 def activity(street: Street, kind: str) -> Story:
@@ -155,17 +155,17 @@ def booking(street: Street) -> Story:
     for later in (5, 8):
         first, weekly = street.day(later), (time(9), time(11), 5)
         wish = (
-            reserving.RequestedPeriod(first, first, *weekly)
+            reservations.RequestedPeriod(first, first, *weekly)
             if copy.item.facility
-            else reserving.RequestedPeriod(first, street.day(later + 1))
+            else reservations.RequestedPeriod(first, street.day(later + 1))
         )
-        rows = do(reserving.reserve_item, item=copy.item, person=person, wish=wish)
-        do(reserving.approve_reservation, loan=rows[0])
+        rows = do(reservations.reserve_item, item=copy.item, person=person, wish=wish)
+        do(reservations.approve_reservation, loan=rows[0])
         for loan in street.dice.sample(rows, min(len(rows), street.dice.randint(0, 2))):
             yield street.dice.randint(0, 1) + 1
-            _try(partial(do, waiting.cancel_loan_request, loan=loan))
+            _try(partial(do, waiting_list.cancel_loan_request, loan=loan))
         if street.chance(0.3):
-            _try(partial(do, reserving.decline_reservation, loan=rows[-1], answer="要检修"))
+            _try(partial(do, reservations.decline_reservation, loan=rows[-1], answer="要检修"))
         yield 3
     if copy.item.facility and street.chance(0.5):
         do(facilities.close_facility, SYSTEM, facility=copy.item.facility)
@@ -177,7 +177,7 @@ def book(street: Street, copy: Copy) -> Story:
     if not Loan.objects.filter(item=copy.item, state__in=("asked", "ready", "out")).exists():
         street.do(lending.lend_copy, copy=copy, person=reader, station=copy.station)
         for person in others:
-            _try(partial(street.do, waiting.request_book, item=copy.item, person=person, station=copy.station))
+            _try(partial(street.do, waiting_list.request_book, item=copy.item, person=person, station=copy.station))
         yield 4
         street.do(lending.return_copy, copy=copy, station=copy.station)
 
@@ -194,9 +194,9 @@ def gone_by_mistake(street: Street) -> Story:
     (person,) = street.some_people(1, busy=True)
     rows = SignUp.objects.filter(person=person, activity__occasions__starts_at__gt=street.at(8, 0), state="in")
     had = list(rows.filter(activity__occasions__cancelled=False).distinct().values_list("pk", flat=True))
-    street.do(moving.record_departure, person=person, died=street.chance(0.5))
+    street.do(moves.record_departure, person=person, died=street.chance(0.5))
     yield street.dice.randint(1, 5)
-    street.do(moving.undo_departure, person=person)
+    street.do(moves.undo_departure, person=person)
     for row in SignUp.objects.filter(pk__in=had, activity__thread__state="planned").exclude(state="in"):
         street.owed_apologies.append((person, row.activity.title))
 
@@ -209,6 +209,6 @@ def second_record(street: Street) -> Story:
     closed = Activity.objects.filter(kind="course", thread__state="planned").exclude(stage="open")
     for one in closed.order_by("-pk")[:2]:
         with suppress(StuckError), street.shown_to(double, one.title):
-            street.do(signing.sign_up_party, number=one.number, party=[double], namesake=True)
+            street.do(sign_ups.sign_up_party, number=one.number, party=[double], namesake=True)
     yield street.dice.randint(1, 6)
     street.do(merging.merge_people, keep=Person.objects.get(pk=person.pk), other=double)

@@ -8,9 +8,9 @@ from uuid import UUID
 
 from mulin.apps.deliberation import actions as room
 from mulin.apps.deliberation.actions import objections, opinions
-from mulin.apps.press.actions import issues, printing, reviewing, writing
+from mulin.apps.press.actions import article_review, articles, issue_publishing, issues
 from mulin.apps.press.rules.blocks import Paragraph
-from mulin.apps.voice.actions import answering, intake, judging, matters
+from mulin.apps.voice.actions import evaluations, intake, matters, unit_actions
 from mulin.apps.voice.models import Commitment
 from mulin.core.gate import Viewer
 from mulin.core.meetings import actions as meetings
@@ -49,13 +49,13 @@ def matter(street: Street) -> Story:
     do(matters.assign_matter_to_unit, unit=unit)
     yield 1
     if street.chance(0.15):
-        do(answering.decline_matter, by, reason="不归我们")
+        do(unit_actions.decline_matter, by, reason="不归我们")
         return
-    do(answering.accept_matter, by)
-    do(answering.make_commitment, by, what="换灯", due=street.day(5))
+    do(unit_actions.accept_matter, by)
+    do(unit_actions.make_commitment, by, what="换灯", due=street.day(5))
     yield 4
     if street.chance(0.4):
-        do(answering.propose_commitment_date, by, due=street.day(6), text="等零件")
+        do(unit_actions.propose_commitment_date, by, due=street.day(6), text="等零件")
         yield 1
         do(matters.decide_extension_request, agreed=street.chance(0.7))
     yield from _kept(street, number, by)
@@ -64,15 +64,17 @@ def matter(street: Street) -> Story:
 def _kept(street: Street, number: str, by: Viewer | None) -> Story:
     for row in Commitment.objects.filter(matter__thread__number=number, delivered_at=None, dropped_at=None):
         street.do(
-            answering.deliver_commitment,
+            unit_actions.deliver_commitment,
             by,
             number=number,
             commitment=row.uuid,
             text="好了",
-            photos=[answering.Photo(photo())],
+            photos=[unit_actions.Photo(photo())],
         )
     yield 2
-    street.do(judging.record_evaluation, voice=number, heard=True, solved=street.chance(0.7), satisfied=3, how="phone")
+    street.do(
+        evaluations.record_evaluation, voice=number, heard=True, solved=street.chance(0.7), satisfied=3, how="phone"
+    )
 
 
 def _called(street: Street, procedure: Procedure, place: Place, about: str, days: int) -> str:
@@ -184,15 +186,15 @@ def resolution(street: Street, meeting_number: str, motion: UUID, about: str) ->
 
 def article(street: Street, kind: str) -> Story:
     """A notice hangs first and is reviewed later; the others wait for their review."""
-    said = writing.ArticleContent(
+    said = articles.ArticleContent(
         "明天停水", (Paragraph("上午八点到十一点停水，请先存一点。" * 8),), kind=kind, byline="居委会"
     )
-    do = partial(street.do, uuid=street.do(writing.create_article, said=said, place=street.world.gh).uuid)
-    do(reviewing.submit_article_for_review)
+    do = partial(street.do, uuid=street.do(articles.create_article, said=said, place=street.world.gh).uuid)
+    do(article_review.submit_article_for_review)
     if kind == "notice":
-        do(reviewing.publish_urgent_notice)
+        do(article_review.publish_urgent_notice)
     yield 0
-    do(reviewing.confirm_published_article if kind == "notice" else reviewing.approve_article)
+    do(article_review.confirm_published_article if kind == "notice" else article_review.approve_article)
 
 
 def issue(street: Street, place: Place) -> Story:
@@ -203,4 +205,4 @@ def issue(street: Street, place: Place) -> Story:
     yield 1
     row.refresh_from_db()
     issues.lay_out_issue(uuid=row.uuid, version=row.version, now=street.now)
-    street.do(printing.print_issue, uuid=row.uuid, version=row.version)
+    street.do(issue_publishing.print_issue, uuid=row.uuid, version=row.version)

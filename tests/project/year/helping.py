@@ -5,11 +5,11 @@ from __future__ import annotations
 from datetime import timedelta
 from functools import partial
 
-from mulin.apps.care.actions import absence, follow_ups, leaving, needing, pairing, visits
+from mulin.apps.care.actions import absence, assessments, follow_ups, pair_ending, pairing, visits
 from mulin.apps.care.models import FollowUp, Helper, Pair
-from mulin.apps.timebank.actions import applying, claims, helping, objecting
+from mulin.apps.timebank.actions import applications, claims, helping, objections
 from mulin.apps.timebank.models import Help
-from mulin.core.people.actions import moving
+from mulin.core.people.actions import moves
 from tests.apps.care import town
 from tests.project.year.street import Story, Street, StuckError
 
@@ -21,13 +21,15 @@ def enrol(street: Street) -> None:
     people, until = street.residents(street.world.gh), street.day(360)
     for person in (people[0], *people[10:23]):
         street.do(
-            needing.enlist_helper, person=person, said=needing.HelperOffer("volunteer", until, skills=["company"])
+            assessments.enlist_helper,
+            person=person,
+            said=assessments.HelperOffer("volunteer", until, skills=["company"]),
         )
     for person in people[30:42]:
         street.do(
-            needing.record_assessment,
+            assessments.record_assessment,
             person=person,
-            said=needing.AssessmentInput(["company"], 2, 7, until),
+            said=assessments.AssessmentInput(["company"], 2, 7, until),
             wording=town.YES,
         )
 
@@ -95,14 +97,14 @@ def parting(street: Street, how: str) -> Story:
     pair = _a_pair(street)
     person = street.dice.choice([pair.person, pair.helper.person])
     if how == "enough" or person == street.world.wang:
-        street.do(leaving.end_pair, pair=pair, side=street.dice.choice([pairing.HELPER, pairing.HOME]))
+        street.do(pair_ending.end_pair, pair=pair, side=street.dice.choice([pairing.HELPER, pairing.HOME]))
     elif how == "moves":
-        street.do(moving.move_person, person=person, to=street.residents(street.world.yx)[-1].place)
+        street.do(moves.move_person, person=person, to=street.residents(street.world.yx)[-1].place)
     else:
-        street.do(moving.record_departure, person=person)
+        street.do(moves.record_departure, person=person)
         yield 2
         if how == "mistake":
-            street.do(moving.undo_departure, person=person)
+            street.do(moves.undo_departure, person=person)
 
 
 def favour(street: Street, service: str, row: Help | None = None) -> Story:
@@ -126,9 +128,9 @@ def favour(street: Street, service: str, row: Help | None = None) -> Story:
     yield 2
     do(helping.record_help_given, began=starts, ended=starts + HOUR)
     if street.chance(0.2):
-        do(objecting.object_to_help, objection=street.dice.choice(["no", "other"]), words="不是这样")
+        do(objections.object_to_help, objection=street.dice.choice(["no", "other"]), words="不是这样")
         yield 1
-        do(objecting.answer_help_objection, counts=False, why="问过两边")
+        do(objections.answer_help_objection, counts=False, why="问过两边")
         return
     do(helping.confirm_help)
     yield 1
@@ -139,8 +141,8 @@ def redemption(street: Street) -> Story:
     """Whoever earned last spends an hour."""
     person = Help.objects.filter(state="credited").latest("pk").helper
     asked = street.do(
-        applying.create_card_application, person=person, kind="redeem", minutes=60, service="errands", words="买米"
+        applications.create_card_application, person=person, kind="redeem", minutes=60, service="errands", words="买米"
     )
     yield 1
-    street.do(applying.approve_card_application, row=asked)
+    street.do(applications.approve_card_application, row=asked)
     yield from favour(street, "errands", Help.objects.latest("pk"))

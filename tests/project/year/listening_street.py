@@ -9,7 +9,7 @@ from datetime import date, datetime, time, timedelta
 from itertools import cycle
 from typing import Any
 
-from mulin.apps.sharing.actions import cataloguing, setup
+from mulin.apps.sharing.actions import cataloguing, stations
 from mulin.apps.sharing.models import Copy
 from mulin.core.gate import SYSTEM
 from mulin.core.jobs import running
@@ -51,7 +51,9 @@ class ListeningStreet(Street):
         self._lost: set[tuple[str, int]] = set()
         self.rooms = [facility(name, self.world.gh, "activity") for name in ("礼堂", "棋牌室", "书画室")]
         library = facility("图书室", self.world.gh)
-        self.station = setup.open_lending_station(facility=library, group=self.world.committee, by=SYSTEM, now=self.now)
+        self.station = stations.open_lending_station(
+            facility=library, group=self.world.committee, by=SYSTEM, now=self.now
+        )
         self._listeners: dict[str, Listener] = {}
         self._weekly: set[str] = set()
         self._people = [one.pk for one in self.residents(self.world.gh)[-LISTENERS:]]

@@ -9,8 +9,9 @@ import pytest
 from django.db.models import F
 
 from mulin.apps.timebank.models import Service
-from mulin.core.meetings.rules.usual import COUNCIL, DEFAULT_PROCEDURES
-from mulin.core.records import checks, owed
+from mulin.core.meetings.rules.shipped_procedures import COUNCIL, DEFAULT_PROCEDURES
+from mulin.core.records import checks
+from mulin.core.records import tasks as records_tasks
 from tests.project.year import deciding, helping, reader
 from tests.project.year.reader import rows
 from tests.project.year.street import Street
@@ -54,7 +55,7 @@ def plan(street: Street, days: int) -> None:
 
 
 def tasks(street: Street) -> list[str]:
-    return [task.key for viewer in street.staff for task in owed.list_open_tasks(viewer, now=street.now)]
+    return [task.key for viewer in street.staff for task in records_tasks.list_open_tasks(viewer, now=street.now)]
 
 
 def live(seed: int, days: int) -> tuple[Street, set[tuple[int, date]]]:

@@ -14,38 +14,39 @@ class CareConfig(AppConfig):
         """Register the app's policies, personal data, retention, figures, jobs, checks and event handlers."""
         from mulin.apps.care import (  # noqa: PLC0415
             checks,
-            dealings,
             distances,
             entry_text,
             figures,
+            history,
             merging,
             news,
-            owed,
             paper,
             personal_data,
             policies,
             profile,
             retention,
             rounds,
+            tasks,
         )
         from mulin.apps.care.actions import (  # noqa: PLC0415
-            acts,
+            care_thread,
             emergency,
-            leaving,
             notices,
+            pair_ending,
+            pairing_job,
             visits,
-            whole_street,
             wrong_person,
         )
-        from mulin.apps.care.queries import week  # noqa: PLC0415
-        from mulin.core import events, pdf_response  # noqa: PLC0415
+        from mulin.apps.care.queries import weekly_visits  # noqa: PLC0415
+        from mulin.core import events  # noqa: PLC0415
+        from mulin.core.exports import pdf_response  # noqa: PLC0415
         from mulin.core.notifications import appointments, contacts  # noqa: PLC0415
         from mulin.core.people import availability  # noqa: PLC0415
 
         policies.register_policies()
         personal_data.register_personal_data()
         merging.register_merging()
-        dealings.register_history()
+        history.register_history()
         profile.register_profile()
         retention.register_retention()
         entry_text.register_entry_text()
@@ -53,13 +54,13 @@ class CareConfig(AppConfig):
         distances.register_distances()
         news.register_news()
         checks.register_checks()
-        owed.register_tasks()
+        tasks.register_tasks()
         rounds.register_rounds()
-        leaving.register_event_handlers()
+        pair_ending.register_event_handlers()
         events.subscribe(events.HelpReviewed, visits.on_help_reviewed)
         events.subscribe(events.HelpMoved, wrong_person.on_help_moved)
-        whole_street.register_pairing_job()
-        contacts.register(acts.KIND, emergency.find_emergency_reviewers)
+        pairing_job.register_pairing_job()
+        contacts.register(care_thread.KIND, emergency.find_emergency_reviewers)
         pdf_response.register_large_print_check(self.label, paper.has_poor_eyesight)
-        availability.register("care", week.list_helper_busy_spans)
+        availability.register("care", weekly_visits.list_helper_busy_spans)
         appointments.register(notices.TO_HOME, notices.TO_HELPER)

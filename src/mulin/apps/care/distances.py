@@ -11,16 +11,21 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.care.models import Ask, Assessment, Contact, Pair, Visit
 from mulin.apps.care.policies import CARE_PERMISSION
-from mulin.apps.care.queries import near
+from mulin.apps.care.queries import contacts
 from mulin.apps.care.queries.proposals import round_up_to_minutes
-from mulin.apps.care.queries.walking import TOO_FAR_S, compute_walk_seconds, get_building_path, list_unmapped_buildings
+from mulin.apps.care.queries.walking_times import (
+    TOO_FAR_S,
+    compute_walk_seconds,
+    get_building_path,
+    list_unmapped_buildings,
+)
 from mulin.apps.care.rules.codes import VISIT_INTERVALS
 from mulin.apps.care.rules.due import FIRST_DAYS, compute_first_visit_due
-from mulin.core.people import taking_part
+from mulin.core.people import participation
 from mulin.core.places.doors import group_doors_by_building
-from mulin.core.records import definitions
+from mulin.core.records import indicator_definitions
 from mulin.core.records.days import to_local_date
-from mulin.core.records.definitions import (
+from mulin.core.records.indicator_definitions import (
     DOORS,
     Aggregation,
     IndicatorDefinition,
@@ -134,12 +139,12 @@ def _measure_guessed_walks(span: MonthRange) -> Iterator[Observation]:
 
 def _map_households_to_answered(span: MonthRange) -> dict[str, bool]:
     """Return, for each household that asked for contact, whether it was always answered within a day."""
-    rows = Ask.objects.filter(asked_at__range=(span.end - near.MEASURED_PERIOD, span.end))
+    rows = Ask.objects.filter(asked_at__range=(span.end - contacts.MEASURED_PERIOD, span.end))
     kept: dict[str, bool] = {}
     for path, at, answered in rows.values_list("person__place_path", "asked_at", "answered_at"):
         # An open request that is less than a day old is not late yet, so it does not count.
-        if answered is not None or span.end - at > near.ANSWER_DEADLINE:
-            kept[path] = kept.get(path, True) and answered is not None and answered - at <= near.ANSWER_DEADLINE
+        if answered is not None or span.end - at > contacts.ANSWER_DEADLINE:
+            kept[path] = kept.get(path, True) and answered is not None and answered - at <= contacts.ANSWER_DEADLINE
     return kept
 
 
@@ -172,8 +177,8 @@ def _list_active_helper_ids(span: MonthRange) -> Iterable[int]:
 
 def register_distances() -> None:
     """Register care's indicators, and its helpers as participants."""
-    taking_part.register("care", _list_active_helper_ids)
-    definitions.register(
+    participation.register("care", _list_active_helper_ids)
+    indicator_definitions.register(
         IndicatorDefinition(
             key="helped",
             heading="care",

@@ -7,7 +7,7 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.care.actions.acts import KIND
+from mulin.apps.care.actions.care_thread import KIND
 from mulin.apps.care.models import Emergency
 from mulin.core.records import entry_text
 from mulin.core.records.writing import EntryData

@@ -1,4 +1,4 @@
-"""The effect of departures and merges on care's rows; `actions/leaving.py` ends and restores the pairs."""
+"""The effect of departures and merges on care's rows; `actions/pair_ending.py` ends and restores the pairs."""
 
 from __future__ import annotations
 

@@ -8,7 +8,7 @@ from itertools import pairwise
 from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
-from mulin.apps.care.actions.needing import MAX_CAPACITY
+from mulin.apps.care.actions.assessments import MAX_CAPACITY
 from mulin.apps.care.models import OPEN, Assessment, Ban, Helper, Pair, Visit
 from mulin.core.people import merging
 from mulin.core.people.merging import MergeContext, MergeRules, RecordFigure

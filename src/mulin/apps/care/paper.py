@@ -14,12 +14,12 @@ from django.utils.translation import gettext_noop
 from PIL import Image, ImageOps
 
 from mulin.apps.care.models import Assessment, Contact, Helper, Pair
-from mulin.apps.care.queries.mine import derive_door_code
+from mulin.apps.care.queries.my_care import derive_door_code
 from mulin.apps.care.rules.codes import EYES, NEEDS, OUTCOMES, TIPS, list_code_labels, split_codes
 from mulin.core import storage
-from mulin.core.exports import Disclosure
-from mulin.core.language import format_short_date, is_english_active
-from mulin.core.pdf_response import render_pdf_response
+from mulin.core.exports.disclosure import Disclosure
+from mulin.core.exports.pdf_response import render_pdf_response
+from mulin.core.i18n.language import format_short_date, is_english_active
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict, format_full_address

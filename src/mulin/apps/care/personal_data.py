@@ -10,19 +10,19 @@ from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.care.actions import faces, notices
-from mulin.apps.care.actions.acts import KIND
-from mulin.apps.care.actions.near import delete_contact_photo
+from mulin.apps.care.actions import notices, portraits
+from mulin.apps.care.actions.care_thread import KIND
+from mulin.apps.care.actions.contacts import delete_contact_photo
 from mulin.apps.care.models import Ask, Assessment, Ban, Contact, Emergency, FollowUp, Helper, Pair, Visit
 from mulin.apps.care.rules.codes import NEEDS, TIPS, list_code_labels
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.notifications import personal
+from mulin.core.notifications import private_notices
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 from mulin.core.places.queries import get_community_path
 from mulin.core.records.models import Thread
-from mulin.core.records.sealed import redact_sealed_texts
+from mulin.core.records.sealed_texts import redact_sealed_texts
 
 
 def _select_pairs_of_person(person: Person) -> QuerySet[Pair]:
@@ -94,10 +94,10 @@ def _erase_care_data(person: Person, by: Viewer, now: datetime) -> ErasureResult
     for contact in _select_contacts_of_person(person).select_related("photo"):
         delete_contact_photo(contact=contact, by=SYSTEM, now=now)
     for helper in Helper.objects.filter(person=person).select_related("photo", "person"):
-        faces.delete_portrait(row=helper, by=SYSTEM, now=now)
+        portraits.delete_portrait(row=helper, by=SYSTEM, now=now)
     pairs = list(_select_pairs_of_person(person))
     visits = Visit.objects.filter(pair__in=pairs)
-    personal.delete_notifications_about(
+    private_notices.delete_notifications_about(
         [*map(notices.build_notice_reference, pairs), *map(notices.build_notice_reference, visits)]
     )  # the other side was told her name
     for pair in pairs:

@@ -14,7 +14,7 @@ from mulin.apps.care.models import Assessment, Pair, Visit
 from mulin.apps.care.rules import codes
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.language import format_short_date
+from mulin.core.i18n.language import format_short_date
 from mulin.core.people import profile
 from mulin.core.people.access_log import log_person_access
 from mulin.core.people.models import Person

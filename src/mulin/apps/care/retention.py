@@ -11,8 +11,8 @@ from mulin.apps.care.models import Ask, Assessment, Emergency, Pair, Run
 from mulin.core.places.queries import build_village_filter
 from mulin.core.records import retention
 from mulin.core.records.days import to_local_date
-from mulin.core.records.provisions import VILLAGES_EXEMPT
 from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
+from mulin.core.records.retention_laws import VILLAGES_EXEMPT
 
 YEAR, TWO_YEARS, THIRTY_YEARS = 366, 731, 10_958
 _LEGAL_BASIS = _("事情办完就不该再留（个人信息保护法第十九条），天数是本地定的")

@@ -11,15 +11,15 @@ from django.db.models.functions import Cast, Concat
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.care.actions.needing import CARE_PERMISSION
+from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.models import Round, Stop
 from mulin.apps.care.queries.rounds import SETTLED, select_open_stops, select_visited_stops
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.people import dealings, merging, personal_data, profile
-from mulin.core.people.dealings import HistoryItem
+from mulin.core.people import history, merging, personal_data, profile
+from mulin.core.people.history import HistoryItem
 from mulin.core.people.models import Person
-from mulin.core.records import owed, retention
+from mulin.core.records import retention, tasks
 from mulin.core.records.days import to_local_date
 from mulin.core.workbench.action_pages import Text
 
@@ -35,9 +35,9 @@ def _build_round_url(key: str) -> str:
     return reverse("care:round", args=[UUID(key.partition("/")[0])])
 
 
-def _build_round_task_type(kind: Round.Kind, title: Text, icon: str) -> owed.TaskType:
+def _build_round_task_type(kind: Round.Kind, title: Text, icon: str) -> tasks.TaskType:
     round_, stop = (Cast(column, TextField()) for column in ("round__uuid", "uuid"))
-    return owed.TaskType(
+    return tasks.TaskType(
         f"rounds.{kind}",
         title,
         CARE_PERMISSION,
@@ -98,9 +98,9 @@ def register_rounds() -> None:
     """Register the policies, tasks, history, merging, personal data and retention of rounds."""
     gate.register(Round, gate.PermissionPolicy(CARE_PERMISSION))
     gate.register(Stop, gate.PermissionPolicy(CARE_PERMISSION, "person__place_path"))
-    owed.register(*(_build_round_task_type(kind, *words) for kind, words in TASKS.items()))
+    tasks.register(*(_build_round_task_type(kind, *words) for kind, words in TASKS.items()))
     profile.register_visit_source("rounds", _find_last_visits, verb=CARE_PERMISSION, since=_match_visited_people)
-    dealings.register("rounds", _list_stop_history, dealings.Topic.VISITS)
+    history.register("rounds", _list_stop_history, history.Topic.VISITS)
     merging.register("rounds", merging.MergeRules(moves=("care.Stop.person",), settle=_merge_stop_outcomes))
     personal_data.register(
         "rounds",

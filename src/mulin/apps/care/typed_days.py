@@ -9,10 +9,10 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.care.actions.needing import CARE_PERMISSION
+from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.actions.visits import CHECK_OUT_LIMIT, require_no_overlapping_visit, update_next_visit_due
 from mulin.apps.care.models import Visit
-from mulin.apps.care.rules.people import get_actor_uuid, is_actor_among
+from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among
 from mulin.core import gate
 from mulin.core.events import VisitMoved, publish_event
 from mulin.core.records.day_corrections import (

@@ -14,8 +14,8 @@ class CollectiveConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's hooks, voter roll and event handlers with core."""
-        from mulin.apps.collective import checks, entry_text, households, motions, news, owed, personal_data, policies  # noqa: PLC0415
-        from mulin.apps.collective.actions import deciding  # noqa: PLC0415
+        from mulin.apps.collective import checks, entry_text, households, motions, news, personal_data, policies, tasks  # noqa: PLC0415
+        from mulin.apps.collective.actions import resolutions  # noqa: PLC0415
         from mulin.core import events  # noqa: PLC0415
         from mulin.core.meetings.actions import eligibility  # noqa: PLC0415
         from mulin.core.meetings.models import Capacity  # noqa: PLC0415
@@ -24,10 +24,10 @@ class CollectiveConfig(AppConfig):
         entry_text.register_entry_text()
         motions.register_draft_source()
         news.register_news()
-        owed.register_tasks()
+        tasks.register_tasks()
         personal_data.register_personal_data()
         policies.register_policies()
-        eligibility.register_roll_source("stakeholders", Capacity.STAKEHOLDER, deciding.list_voting_members)
+        eligibility.register_roll_source("stakeholders", Capacity.STAKEHOLDER, resolutions.list_voting_members)
         eligibility.register_household_matcher("collective", households.are_in_same_household)
-        events.subscribe(events.ResolutionTookEffect, deciding.on_resolution_took_effect)
-        events.subscribe(events.ResolutionRevoked, deciding.on_resolution_revoked)
+        events.subscribe(events.ResolutionTookEffect, resolutions.on_resolution_took_effect)
+        events.subscribe(events.ResolutionRevoked, resolutions.on_resolution_revoked)

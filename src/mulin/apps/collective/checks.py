@@ -9,7 +9,7 @@ from mulin.apps.collective import queries
 from mulin.apps.collective.actions.payouts import hash_portions
 from mulin.apps.collective.entry_text import ENTRY_TITLES, KINDS
 from mulin.apps.collective.models import Amendment, Asset, Books, Contract, Payout, Stake, Statement
-from mulin.apps.collective.rules.sharing import apportion_by_stakes
+from mulin.apps.collective.rules.apportionment import apportion_by_stakes
 from mulin.core.records import checks
 from mulin.core.records.checks import Finding
 from mulin.core.records.models import Entry, Money, Thread

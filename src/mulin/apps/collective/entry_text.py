@@ -7,8 +7,8 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy as _
 
+from mulin.apps.collective.board_text import format_full_date, format_yuan
 from mulin.apps.collective.rules import rent
-from mulin.apps.collective.wording import format_full_date, format_yuan
 from mulin.core.records import entry_text
 from mulin.core.records.writing import EntryData
 

@@ -13,15 +13,16 @@ from django.utils import timezone
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.collective import queries, wording
+from mulin.apps.collective import board_text, queries
 from mulin.apps.collective.models import Asset, Books, Contract, Payout
 from mulin.apps.collective.rules import measures, rent
-from mulin.core import costs, typed
-from mulin.core.fields import AmountField, AreaField, DayField, ParsedTextField, TokenField, WholeNumberField
+from mulin.core import parsing
+from mulin.core.forms.fields import AmountField, AreaField, DayField, ParsedTextField, TokenField, WholeNumberField
 from mulin.core.groups.models import GroupKind
 from mulin.core.groups.queries import list_office_holders
-from mulin.core.meetings.rules.usual import SHIPPED
-from mulin.core.places.choosing import PlaceChoicesMixin
+from mulin.core.meetings.rules.shipped_procedures import SHIPPED
+from mulin.core.parsing import amounts
+from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
 from mulin.core.records.models import Thread
 from mulin.core.records.numbering import parse_register_number
@@ -42,14 +43,14 @@ class RentIncreaseField(ParsedTextField):
         """Return the rent increase in words, or "" if it was typed as the help text shows."""
         years, rise = (
             value[1],
-            f"{costs.format_hundredths(value[2])}元" if value[2] else f"{costs.format_hundredths(value[0])}%",
+            f"{amounts.format_hundredths(value[2])}元" if value[2] else f"{amounts.format_hundredths(value[0])}%",
         )
-        typed_so = typed.normalize_input(text).replace(" ", "") in {f"每{years}年{rise}", f"每年{rise}"}
+        typed_so = parsing.normalize_input(text).replace(" ", "") in {f"每{years}年{rise}", f"每年{rise}"}
         if typed_so or not (value[0] or value[2]):
             return ""
         if value[2]:
-            return gettext("每 %(n)s 年涨 %(sum)s") % {"n": years, "sum": wording.format_yuan(value[2])}
-        return gettext("每 %(n)s 年涨 %(rise)s%%") % {"n": years, "rise": costs.format_hundredths(value[0])}
+            return gettext("每 %(n)s 年涨 %(sum)s") % {"n": years, "sum": board_text.format_yuan(value[2])}
+        return gettext("每 %(n)s 年涨 %(rise)s%%") % {"n": years, "rise": amounts.format_hundredths(value[0])}
 
 
 class CheckedNumberField(ParsedTextField):
@@ -92,9 +93,11 @@ def set_field_choices(form: forms.Form, name: str, choices: Iterable[tuple[Any, 
 def format_due_choice(contract: Contract, due: rent.Instalment) -> str:
     """Return a rent due date and its amount as the label of a choice."""
     day = (
-        gettext("旧账欠租") if due.day == queries.get_arrears_due_date(contract) else wording.format_full_date(due.day)
+        gettext("旧账欠租")
+        if due.day == queries.get_arrears_due_date(contract)
+        else board_text.format_full_date(due.day)
     )
-    return f"{day} {wording.format_yuan(due.fen)}"
+    return f"{day} {board_text.format_yuan(due.fen)}"
 
 
 class EmptyForm(forms.Form):
@@ -308,7 +311,9 @@ class RentForm(PaymentForm):
         offered = {day.isoformat(): format_due_choice(contract, one) for day, one in self.left.items()}
         set_field_choices(self, "through", [("", _("只交这一期")), *islice(offered.items(), 1, None)])
         sent = self.data.get("due")  # paid since the page was opened: the action says so
-        offered |= {str(day): wording.format_full_date(day) for day in paid if str(day) == sent and sent not in offered}
+        offered |= {
+            str(day): board_text.format_full_date(day) for day in paid if str(day) == sent and sent not in offered
+        }
         set_field_choices(self, "due", offered.items())
 
     def clean(self) -> dict[str, Any]:
@@ -405,7 +410,7 @@ class PeriodForm(forms.Form):
         kwargs["initial"] = {"period": owed[0].isoformat()}
         super().__init__(*args, **kwargs)
         set_field_choices(
-            self, "period", ((name, wording.format_date_range(*days)) for name, days in self.periods.items())
+            self, "period", ((name, board_text.format_date_range(*days)) for name, days in self.periods.items())
         )
 
 

@@ -10,10 +10,10 @@ from datetime import date
 from django.db.models import Exists, OuterRef, Q, QuerySet, Sum
 from django.utils.translation import gettext as _
 
-from mulin.apps.collective import queries, wording
+from mulin.apps.collective import board_text, queries
 from mulin.apps.collective.models import Books, Payout, Portion, Stake
 from mulin.apps.collective.rules import law
-from mulin.core.groups.serving import ServingMember
+from mulin.core.groups.office_holders import ServingMember
 from mulin.core.people.models import Person
 
 
@@ -87,9 +87,9 @@ def list_excluded_members(books: Books, day: date) -> list[tuple[Stake, str]]:
         if (row.person_id, row.name, row.household) in known or row.ended == law.CHANGED:
             continue
         if row.starts_on > day:
-            found.append((row, _("%(day)s起才是成员") % {"day": wording.format_full_date(row.starts_on)}))
+            found.append((row, _("%(day)s起才是成员") % {"day": board_text.format_full_date(row.starts_on)}))
         elif row.ends_on and row.ends_on.year >= day.year - 1:  # the gain of last year is shared in this one
-            found.append((row, _("成员身份已于%(day)s终止") % {"day": wording.format_full_date(row.ends_on)}))
+            found.append((row, _("成员身份已于%(day)s终止") % {"day": board_text.format_full_date(row.ends_on)}))
     return found
 
 
@@ -113,7 +113,9 @@ def describe_collective_shares(books: Books, day: date) -> str:
         shares=Sum("shares")
     )["shares"]
     return (
-        _("集体股 %(shares)s也参加分配，分得的留在账上。") % {"shares": wording.format_shares(int(own))} if own else ""
+        _("集体股 %(shares)s也参加分配，分得的留在账上。") % {"shares": board_text.format_shares(int(own))}
+        if own
+        else ""
     )
 
 

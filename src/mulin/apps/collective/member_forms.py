@@ -10,14 +10,14 @@ from django import forms
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.collective import wording
+from mulin.apps.collective import board_text
 from mulin.apps.collective.actions.members import parse_bank_account
 from mulin.apps.collective.forms import CHOOSE, CheckedNumberField, PayoutPaymentForm, TokenForm, set_field_choices
 from mulin.apps.collective.households import HouseholdPayment
 from mulin.apps.collective.models import Stake
 from mulin.apps.collective.rules import law, measures
-from mulin.core import typed
-from mulin.core.fields import DayField, ParsedTextField, YearField
+from mulin.core import parsing
+from mulin.core.forms.fields import DayField, ParsedTextField, YearField
 
 HOUSEHOLD_HELP = _("户号相同的是一户，分红由一个人领；空着就由本人领")
 
@@ -33,8 +33,8 @@ class SharesField(ParsedTextField):
         """Return the shares in digits, or "" if they were typed in digits."""
         return (
             ""
-            if re.fullmatch(r"[\d,]+(?:\.\d\d?)? ?[股份]?", typed.normalize_input(text))
-            else wording.format_shares(value)
+            if re.fullmatch(r"[\d,]+(?:\.\d\d?)? ?[股份]?", parsing.normalize_input(text))
+            else board_text.format_shares(value)
         )
 
 
@@ -91,7 +91,7 @@ class KeepStakeInHouseholdForm(TokenForm):
 
 
 def _build_payment_choices(payments: Sequence[HouseholdPayment]) -> list[tuple[str, str]]:
-    return [(one.key, f"{one.title} · {wording.format_yuan(one.fen)}") for one in payments]
+    return [(one.key, f"{one.title} · {board_text.format_yuan(one.fen)}") for one in payments]
 
 
 class PartlyPaidForm(PayoutPaymentForm):

@@ -14,9 +14,9 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.collective import queries
 from mulin.apps.collective.models import Amendment, Contract, Payout
-from mulin.core import costs
 from mulin.core.meetings import drafts
 from mulin.core.meetings.rules.statutory import MEMBER_ASSEMBLY, MEMBER_DELEGATES
+from mulin.core.parsing import amounts
 
 Draft = Contract | Payout | Amendment
 OWNERS = "owners_major"  # trading with the common parts is a major matter (Civil Code 278)
@@ -44,7 +44,7 @@ def _format_chinese_date(day: date) -> str:
 
 
 def _format_chinese_amount(fen: int) -> str:
-    return f"{costs.format_hundredths(fen)}元"
+    return f"{amounts.format_hundredths(fen)}元"
 
 
 def _format_lease_motion(row: Contract) -> str:
@@ -53,7 +53,7 @@ def _format_lease_motion(row: Contract) -> str:
     rise = (
         _format_chinese_amount(row.rise_fen)
         if row.rise_fen
-        else f"{costs.format_hundredths(row.rise)}%"
+        else f"{amounts.format_hundredths(row.rise)}%"
         if row.rise
         else ""
     )

@@ -10,9 +10,9 @@ from django.db.models import Sum
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.collective import queries, wording
+from mulin.apps.collective import board_text, queries
 from mulin.apps.collective.models import OPENING, RETURNED, Statement
-from mulin.core import news
+from mulin.core.publications import news
 from mulin.core.records import figures
 from mulin.core.records.models import Money
 
@@ -28,15 +28,15 @@ def _list_account_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
     )
     for row in {row.books_id: row for row in rows.select_related("thread").order_by("last", "pk")}.values():
         board, number = json.loads(row.content), row.thread.number
-        came, went = (wording.format_yuan(sum(fen for _kind, fen in board[way])) for way in ("came", "went"))
-        said = f"{wording.format_date_range(row.first, row.last)}，收入 {came}，支出 {went}，还剩 {wording.format_yuan(board['closing'])}。"
+        came, went = (board_text.format_yuan(sum(fen for _kind, fen in board[way])) for way in ("came", "went"))
+        said = f"{board_text.format_date_range(row.first, row.last)}，收入 {came}，支出 {went}，还剩 {board_text.format_yuan(board['closing'])}。"
         yield news.Story(
             key=f"account:{number}",
             section=news.NEARBY,
             title=f"{row.thread.holder}公布账目",
             text=(
                 said,
-                *(text for _number, text in wording.describe_recent_payouts(board)[:1]),
+                *(text for _number, text in board_text.describe_recent_payouts(board)[:1]),
                 f"每一笔都贴在{row.where}。",
             ),
             weight=4,

@@ -10,9 +10,9 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.collective import households, queries, wording
+from mulin.apps.collective import board_text, households, queries
 from mulin.apps.collective.models import KINDS, LocalRule, Payout, Portion, Stake, Statement
-from mulin.core.language import is_english_active
+from mulin.core.i18n.language import is_english_active
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict
 from mulin.core.records import money
 from mulin.core.records.models import Money
@@ -54,9 +54,9 @@ def _build_money_lines_table(rows: Iterable[Money]) -> Table:
         columns,
         [
             [
-                wording.format_full_date(row.day),
+                board_text.format_full_date(row.day),
                 f"{_('冲销') if row.counters_id else KINDS[row.kind].title} · {row.what}".rstrip(" ·"),
-                wording.format_yuan(row.fen if row.incoming else -row.fen),
+                board_text.format_yuan(row.fen if row.incoming else -row.fen),
                 _("有") if row.receipt else "",
             ]
             for row in rows
@@ -64,12 +64,12 @@ def _build_money_lines_table(rows: Iterable[Money]) -> Table:
     )
 
 
-def _build_totals_table(board: wording.BoardData) -> Table:
-    return Table([Column(_("是什么钱"), 2), Column(_("金额"), 1, "right")], wording.list_account_totals(board))
+def _build_totals_table(board: board_text.BoardData) -> Table:
+    return Table([Column(_("是什么钱"), 2), Column(_("金额"), 1, "right")], board_text.list_account_totals(board))
 
 
-def _build_lease_blocks(board: wording.BoardData) -> Iterator[typeset.Block]:
-    leases = [wording.build_lease_description(one) for one in board["leases"]]
+def _build_lease_blocks(board: board_text.BoardData) -> Iterator[typeset.Block]:
+    leases = [board_text.build_lease_description(one) for one in board["leases"]]
     if leases:
         yield Heading(_("谁租着，交了没有"))
         columns = [Column(_("合同"), 6), Column(_("租期和租金"), 7), Column(_("交了没有，谁定的"), 7)]
@@ -95,23 +95,23 @@ def build_account_notice(row: Statement, day: date, link: str) -> typeset.Record
     board = json.loads(row.content)
     blocks: list[typeset.Block] = []
     if later := list(queries.list_statement_corrections(row)):
-        left = wording.format_yuan(board["closing"] + money.compute_money_totals(later).left)
+        left = board_text.format_yuan(board["closing"] + money.compute_money_totals(later).left)
         blocks += [
             typeset.Framed(_("这份账后来有更正，更正以后还剩 %(left)s。") % {"left": left}, tone="warm"),
             _build_money_lines_table(later),
         ]
     blocks += [Heading(_("收了多少，花了多少，还剩多少")), _build_totals_table(board)]
     if row.books.has_members:
-        said = [text for _number, text in wording.describe_recent_payouts(board)] or [_("还没有分配方案。")]
+        said = [text for _number, text in board_text.describe_recent_payouts(board)] or [_("还没有分配方案。")]
         blocks += [Heading(_("什么时候分")), *map(Paragraph, said)]
     blocks += _build_lease_blocks(board)
-    heads, assets = wording.build_asset_table(board)
+    heads, assets = board_text.build_asset_table(board)
     if assets:
         columns = [Column(title, share) for title, share in zip(heads, (5, 3, 5, 5, 4, 4, 3), strict=True)]
         blocks += [Heading(_("大家有什么")), Table(columns, assets)]
     if lines := list(queries.list_statement_lines(row)):
         blocks += [Heading(_("每一笔")), _build_money_lines_table(lines)]
-    return _build_wall_notice(row, blocks, day, link, wording.format_date_range(row.first, row.last))
+    return _build_wall_notice(row, blocks, day, link, board_text.format_date_range(row.first, row.last))
 
 
 def list_statement_stakes(row: Statement) -> list[Stake]:
@@ -137,12 +137,12 @@ def build_member_list_notice(row: Statement, day: date, link: str) -> typeset.Re
             said
             % {
                 "members": listed.get("members", len(listed["stakes"])),
-                "shares": wording.format_shares(listed["shares"]),
+                "shares": board_text.format_shares(listed["shares"]),
             }
         ),
         Table([Column(_("姓名"))] * MEMBERS_PER_ROW, rows),
     ]
-    return _build_wall_notice(row, blocks, day, link, wording.format_full_date(row.last))
+    return _build_wall_notice(row, blocks, day, link, board_text.format_full_date(row.last))
 
 
 def _select_payments_to_print(row: Payout, portions: Sequence[Portion]) -> list[households.HouseholdPayment]:
@@ -153,12 +153,12 @@ def _select_payments_to_print(row: Payout, portions: Sequence[Portion]) -> list[
 
 def _describe_payment_calculation(row: Payout, payment: households.HouseholdPayment) -> str:
     if [one.stake for one in payment.portions] == [payment.payee]:
-        return wording.describe_member_portion(payment.portions[0], row)
+        return board_text.describe_member_portion(payment.portions[0], row)
     parts = (
-        f"{one.stake.name} {wording.format_shares(one.stake.shares)} {wording.format_yuan(one.fen)}"
+        f"{one.stake.name} {board_text.format_shares(one.stake.shares)} {board_text.format_yuan(one.fen)}"
         for one in payment.portions
     )
-    return _("%(parts)s，全户实得 %(sum)s") % {"parts": _("、").join(parts), "sum": wording.format_yuan(payment.fen)}
+    return _("%(parts)s，全户实得 %(sum)s") % {"parts": _("、").join(parts), "sum": board_text.format_yuan(payment.fen)}
 
 
 def build_payout_receipts(row: Payout, portions: Sequence[Portion], day: date) -> typeset.Record:
@@ -172,7 +172,7 @@ def build_payout_receipts(row: Payout, portions: Sequence[Portion], day: date) -
             [[one.title, f"{row.title} · {_describe_payment_calculation(row, one)}", ""] for one in payments],
             row_mm=18,
         ),
-        typeset.Facts([(_("合计"), wording.format_yuan(sum(one.fen for one in payments)))]),
+        typeset.Facts([(_("合计"), board_text.format_yuan(sum(one.fen for one in payments)))]),
     ]
     return _build_document(row, _("收益分配签收单"), blocks, day)
 

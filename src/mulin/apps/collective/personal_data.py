@@ -9,12 +9,12 @@ from django.db.models import QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.collective import wording
+from mulin.apps.collective import board_text
 from mulin.apps.collective.models import Portion, Stake
 from mulin.apps.collective.rules import law
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.people import dealings, merging, personal_data
+from mulin.core.people import history, merging, personal_data
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 from mulin.core.places.queries import get_community_path
@@ -36,12 +36,12 @@ def _list_person_portions(person: Person) -> QuerySet[Portion]:
 
 
 def _describe_stake(row: Stake) -> str:
-    said = [row.books.thread.title, wording.format_shares(row.shares), row.why, row.household]
+    said = [row.books.thread.title, board_text.format_shares(row.shares), row.why, row.household]
     if row.predates_books:
         said.append(str(_("建账时已是成员")))
     if row.ends_on:
         said += [
-            wording.format_date_range(row.starts_on, row.ends_on),
+            board_text.format_date_range(row.starts_on, row.ends_on),
             str(law.LAWFUL_END_REASONS.get(row.ended, "")),
             row.ended_why,
         ]
@@ -60,7 +60,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         yield PersonalDataRow(
             plan.decided_on,
             str(PORTION),
-            wording.describe_member_portion(one, plan),
+            board_text.describe_member_portion(one, plan),
             plan.thread.number,
             str(RETENTION_REASON),
         )
@@ -78,19 +78,19 @@ def _erase_member_data(person: Person, _by: Viewer, _now: datetime) -> ErasureRe
     return ErasureResult(gone, ((kept, str(RETENTION_REASON)),) if kept else ())
 
 
-def _list_history_items(person: Person, viewer: Viewer, most: int) -> list[dealings.HistoryItem]:
+def _list_history_items(person: Person, viewer: Viewer, most: int) -> list[history.HistoryItem]:
     found = []
     stakes = list(gate.filter_visible(_list_person_stakes(person), viewer, "counter")[:most])
     for row in stakes:
         url = reverse("collective:board", args=[row.books.thread.number])
-        found.append(dealings.HistoryItem(start_of_day(row.starts_on), STAKE, _describe_stake(row), url=url))
+        found.append(history.HistoryItem(start_of_day(row.starts_on), STAKE, _describe_stake(row), url=url))
     for one in gate.filter_visible(_list_person_portions(person), viewer, "counter")[:most] if stakes else ():
         plan = one.payout
         text, url = (
-            f"{plan.title} · {wording.describe_member_portion(one, plan)}",
+            f"{plan.title} · {board_text.describe_member_portion(one, plan)}",
             reverse("collective:payout", args=[plan.thread.number]),
         )
-        found.append(dealings.HistoryItem(plan.thread.changed_at, PORTION, text, plan.get_state_display(), url))
+        found.append(history.HistoryItem(plan.thread.changed_at, PORTION, text, plan.get_state_display(), url))
     return sorted(found, key=lambda one: one.at, reverse=True)
 
 
@@ -131,7 +131,7 @@ def register_personal_data() -> None:
     merging.register(
         "collective", merging.MergeRules(moves=("collective.Stake.person",), settle=_require_mergeable_stakes)
     )
-    dealings.register("collective", _list_history_items)
+    history.register("collective", _list_history_items)
     title, source = _("份额终止以后的银行账号"), _("最后一次分红发完就用不着了，是本地定的")
     retention.register(
         retention.RetentionCategory(

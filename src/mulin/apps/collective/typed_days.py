@@ -13,10 +13,10 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.collective.actions.contracts import require_actor_not_tenant
 from mulin.apps.collective.actions.members import validate_stake_start
 from mulin.apps.collective.actions.transaction import BooksTransaction
+from mulin.apps.collective.board_text import format_full_date
 from mulin.apps.collective.models import Contract, LocalRule, Stake, Statement
 from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.rules.law import CHANGED
-from mulin.apps.collective.wording import format_full_date
 from mulin.core.gate import Viewer
 from mulin.core.records.day_corrections import (
     CorrectableDate,

@@ -16,13 +16,15 @@ class CultureConfig(AppConfig):
         """Register activities, associations and lessons with core."""
         from mulin.apps.culture import activities, associations, distances, group_posts, lessons, policies  # noqa: PLC0415
         from mulin.apps.culture.actions import date_notices  # noqa: PLC0415
-        from mulin.apps.culture.rules.filing import DEFAULT_REQUIREMENTS  # noqa: PLC0415
-        from mulin.core import retelling  # noqa: PLC0415
+        from mulin.apps.culture.rules.associations import DEFAULT_REQUIREMENTS  # noqa: PLC0415
+        from mulin.core.i18n import stored_titles  # noqa: PLC0415
         from mulin.core.notifications import appointments  # noqa: PLC0415
 
         policies.register_policies()
         group_posts.register_group_posts()
-        retelling.register(*(text for terms in DEFAULT_REQUIREMENTS.values() for text in (*terms.papers, terms.source)))
+        stored_titles.register(
+            *(text for terms in DEFAULT_REQUIREMENTS.values() for text in (*terms.papers, terms.source))
+        )
         activities.register_activities()
         associations.register_associations()
         lessons.register_lessons()

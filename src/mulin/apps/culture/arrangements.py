@@ -19,11 +19,11 @@ from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries.activities import ACTIVE, ActivityDetails
 from mulin.core.groups.models import Group, GroupKind, Office
-from mulin.core.notifications import watching
+from mulin.core.notifications import arrangement_checks
+from mulin.core.notifications.arrangement_checks import Arrangement, Cause, Obstacle
 from mulin.core.notifications.kinds import MessageWording
 from mulin.core.notifications.models import Setback
-from mulin.core.notifications.short_forms import ShortMessage
-from mulin.core.notifications.watching import Arrangement, Cause, Obstacle
+from mulin.core.notifications.template_fields import ShortMessage
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
 from mulin.core.places.open_days import HoursHistory, is_permanently_closed
@@ -70,7 +70,7 @@ def _find_room_obstacle(
             Cause.ROOM_CLOSED, MessageWording(text, ShortMessage(f"{room.name}停用了，请先别去", title=activity.title))
         )
     if any(history.is_now_outside_hours(room, row.starts_at, row.ends_at, arranged_at=row.changed_at) for row in dates):
-        return watching.build_opening_hours_obstacle(activity.title, room.name)
+        return arrangement_checks.build_opening_hours_obstacle(activity.title, room.name)
     if room.capacity and room.capacity < listed.placed:
         text = f"“{activity.title}”：{room.name}坐不下所有报了名的人，社区正在想办法。去以前请先打电话问社区。"
         return Obstacle(
@@ -143,7 +143,7 @@ def list_activity_arrangements(now: datetime) -> Iterator[Arrangement]:
                     ShortMessage(f"{room.name}又能用了，照常办", title=title),
                 ),
                 all_clear_after={
-                    **watching.build_opening_hours_all_clear(title, room.name),
+                    **arrangement_checks.build_opening_hours_all_clear(title, room.name),
                     Cause.ROOM_SMALL: MessageWording(
                         f"“{title}”：{room.name}坐得下了，有名额的都可以来。",
                         ShortMessage("坐得下了，有名额的都可以来", title=title),
@@ -185,6 +185,6 @@ def has_closed_room(file: ActivityDetails) -> bool:
 
 def register_activity_watch() -> None:
     """Register the watch that detects obstacles to coming activities."""
-    watching.register(
-        watching.ArrangementWatch(WATCH, _("调整受影响的活动"), RUN_PERMISSION, list_activity_arrangements)
+    arrangement_checks.register(
+        arrangement_checks.ArrangementWatch(WATCH, _("调整受影响的活动"), RUN_PERMISSION, list_activity_arrangements)
     )

@@ -17,7 +17,7 @@ from mulin import canon
 from mulin.apps.culture.actions.associations import FILE, KEEP, RUN, THREAD
 from mulin.apps.culture.models import Association, YearAccount
 from mulin.apps.culture.queries.associations import AnnualFigures, build_owes_account_filter
-from mulin.apps.culture.rules import filing
+from mulin.apps.culture.rules import associations
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group
@@ -25,7 +25,7 @@ from mulin.core.groups.queries import list_groups_managed_by, may_manage_group
 from mulin.core.people import personal_data, phone
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
-from mulin.core.records import checks, entry_text, owed
+from mulin.core.records import checks, entry_text, tasks
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.records.writing import EntryData, group_entries_by_thread
@@ -48,7 +48,7 @@ class AssociationPolicy:
                 if workers
                 else rows
             )
-        return rows if purpose == "read" else rows.exclude(state=filing.CLOSED)
+        return rows if purpose == "read" else rows.exclude(state=associations.CLOSED)
 
     def may(self, viewer: Viewer, verb: str, row: Association) -> bool:
         """Let anybody read an association, and its officers manage it; all else needs a permission at its place."""
@@ -93,7 +93,7 @@ def _verify_associations() -> Iterator[int | checks.Finding]:
     for row in Association.objects.select_related("thread").prefetch_related("accounts"):
         lines = said.get(row.thread_id, [])
         try:
-            state = filing.fold_association_state(line.verb for line in lines)
+            state = associations.fold_association_state(line.verb for line in lines)
         except Refusal:
             state = ""
         if state != row.state:
@@ -139,11 +139,11 @@ def register_associations() -> None:
     entry_text.register([THREAD], _describe_association_entry)
     checks.register(checks.Check("社团", Association.objects.count, _verify_associations))
     task = partial(
-        owed.TaskType,
+        tasks.TaskType,
         text="group__name",
         key="thread__number",
     )
-    owed.register(
+    tasks.register(
         task(
             name="culture.filing",
             title=gettext_lazy("审核备案"),

@@ -8,9 +8,9 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from mulin.apps.culture.actions.dates import serialize_occasion
-from mulin.apps.culture.actions.holding import THREAD
+from mulin.apps.culture.actions.locking import THREAD
 from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
-from mulin.apps.culture.queries import lists
+from mulin.apps.culture.queries import sign_up_lists
 from mulin.apps.culture.queries.activities import build_count_subquery
 from mulin.core.records import checks
 from mulin.core.records.models import Entry
@@ -45,18 +45,20 @@ def fold_activity_entries(lines: list[EntryData]) -> RegisteredActivity:
 
 def _find_draw_faults(row: Activity, said: RegisteredActivity) -> Iterator[str]:
     closed, drawn = said.last.get("sign_up_closed"), said.last.get("places_drawn")
-    tickets = lists.list_lottery_tickets(row)
+    tickets = sign_up_lists.list_lottery_tickets(row)
     if (sample.list_hash(tickets), row.drawn_for) != (
         (closed["list"], closed["places"]) if closed else (sample.list_hash([]), 0)
     ):
         yield "报名的名单在截止以后被改过"
         return
     placed = row.sign_ups.filter(occasion=None, kept=False, state__in=(State.IN, State.OFFERED))
-    day = lists.find_sealed_closing_day(row) if drawn else None
+    day = sign_up_lists.find_sealed_closing_day(row) if drawn else None
     if not row.day_code == (drawn["code"] if drawn else "") == (day.code if day else ""):
         yield "抽签用的不是截止那天的校验码"
     elif drawn:
-        turns = {lot.ticket.code: (rank, lot.placed) for rank, lot in enumerate(lists.compute_draw(row, tickets), 1)}
+        turns = {
+            lot.ticket.code: (rank, lot.placed) for rank, lot in enumerate(sign_up_lists.compute_draw(row, tickets), 1)
+        }
         for one in row.sign_ups.filter(slips__gt=0):
             rank, won = turns[one.code]
             jumped = not won and one.state == State.IN and one.offer_until is None
@@ -66,7 +68,7 @@ def _find_draw_faults(row: Activity, said: RegisteredActivity) -> Iterator[str]:
                 yield f"报名号 {one.code} 的结果和重新算出来的不一样"
     elif row.stage != Activity.Stage.FITS and placed.exists():
         yield "还没有抽签，已经有人得了名额"
-    if lists.count_free_places(row) < 0 or row.sign_ups.filter(kept=True, state=State.IN).count() > row.kept:
+    if sign_up_lists.count_free_places(row) < 0 or row.sign_ups.filter(kept=True, state=State.IN).count() > row.kept:
         yield "给出去的名额比公布的多"
 
 

@@ -9,12 +9,12 @@ import numpy as np
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.culture.models import Occasion, Presence, SignUp
-from mulin.core.people import taking_part
+from mulin.core.people import participation
 from mulin.core.places.doors import group_doors_by_building
 from mulin.core.places.queries import get_community_path
-from mulin.core.places.walking import load_walking_map
-from mulin.core.records import definitions
-from mulin.core.records.definitions import (
+from mulin.core.places.walking_network import load_walking_map
+from mulin.core.records import indicator_definitions
+from mulin.core.records.indicator_definitions import (
     DOORS,
     PEOPLE,
     Aggregation,
@@ -76,9 +76,9 @@ def _list_place_request_outcomes(span: MonthRange) -> Iterator[Observation]:
 
 def register_distances() -> None:
     """Register the culture indicators, and attendance at activities as a form of participation."""
-    taking_part.register("culture", _list_attendee_ids)
+    participation.register("culture", _list_attendee_ids)
     came = _("看十二个月的点名，一个人来几次都算一位，算在她住的社区。只点了人头、没有记名字的不算。")
-    definitions.register(
+    indicator_definitions.register(
         IndicatorDefinition(
             key="nearby",
             heading="culture",
@@ -102,7 +102,7 @@ def register_distances() -> None:
             of=PEOPLE,
             nobody=_("还没有登记居民。"),
             how=came,
-            count=lambda span: taking_part.count_residents_by_compound(span, _list_attendee_ids(span)),
+            count=lambda span: participation.count_residents_by_compound(span, _list_attendee_ids(span)),
             caveat=True,
             months=12,
             doors=WHAT_IS_ON,
@@ -115,7 +115,7 @@ def register_distances() -> None:
             of=PEOPLE,
             nobody=_("没有登记过了 75 岁的居民。"),
             how=came,
-            count=lambda span: taking_part.count_residents_by_compound(
+            count=lambda span: participation.count_residents_by_compound(
                 span, _list_attendee_ids(span), older_than=ELDERLY_AGE
             ),
             months=12,

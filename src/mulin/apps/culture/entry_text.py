@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.culture.actions.holding import THREAD
+from mulin.apps.culture.actions.locking import THREAD
 from mulin.core.records import entry_text
 from mulin.core.records.writing import EntryData
 

@@ -11,9 +11,9 @@ from functools import partial
 
 from mulin.apps.culture.actions.date_notices import list_expected_people
 from mulin.apps.culture.models import Activity, Occasion
+from mulin.core.notifications.arrangement_checks import LEFT_BEHIND, Arrangement, Obstacle
 from mulin.core.notifications.kinds import MessageWording
-from mulin.core.notifications.short_forms import ShortMessage, format_brief_time
-from mulin.core.notifications.watching import LEFT_BEHIND, Arrangement, Obstacle
+from mulin.core.notifications.template_fields import ShortMessage, format_brief_time
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 

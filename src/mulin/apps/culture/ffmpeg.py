@@ -12,14 +12,14 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from mulin.core.ffmpeg import (
+from mulin.core.media.ffmpeg import (
     SAFE_INPUT_ARGS,
     STRIP_METADATA_ARGS,
     TIMEOUT_SECONDS,
     is_ffmpeg_installed,
     run_ffmpeg_tool,
 )
-from mulin.core.media_files import Broken
+from mulin.core.media.formats import Broken
 
 __all__ = [
     "MAX_SECONDS",

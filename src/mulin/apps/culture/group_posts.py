@@ -10,12 +10,12 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.culture import policies
 from mulin.apps.culture.models import Activity
-from mulin.apps.culture.queries import lists
+from mulin.apps.culture.queries import sign_up_lists
 from mulin.apps.culture.queries.activities import ActivityDetails
-from mulin.apps.culture.rules import wording
-from mulin.core import group_posts
+from mulin.apps.culture.rules import formatting
 from mulin.core.gate import Viewer
-from mulin.core.group_posts import GroupPost, shorten_text
+from mulin.core.publications import group_posts
+from mulin.core.publications.group_posts import GroupPost, shorten_text
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Thread
 from mulin.core.workbench import Link
@@ -31,14 +31,14 @@ def _list_date_facts(file: ActivityDetails) -> Iterator[tuple[str, str]]:
     shown, rooms = held[:MOST_DATES], {row.where for row in held}
     if held:
         spans = [
-            f"{wording.format_day_and_hours(row.starts_at, row.ends_at)} {row.where if len(rooms) > 1 else ''}"
+            f"{formatting.format_day_and_hours(row.starts_at, row.ends_at)} {row.where if len(rooms) > 1 else ''}"
             for row in shown
         ]
-        hours = {wording.format_time_range(row.starts_at, row.ends_at) for row in held}
+        hours = {formatting.format_time_range(row.starts_at, row.ends_at) for row in held}
         if len(held) > 1 and len(hours) == len(rooms) == 1:  # said once, so that each date fits a line of the picture
             spans = [
                 _("每次 %(hours)s") % {"hours": hours.pop()},
-                *(wording.format_day_with_weekday(to_local_date(row.starts_at)) for row in shown),
+                *(formatting.format_day_with_weekday(to_local_date(row.starts_at)) for row in shown),
             ]
         more = [_("后面还有 %(n)s 次") % {"n": len(held) - len(shown)}] if len(held) > len(shown) else []
         yield _("时间"), "\n".join(line.strip() for line in (*spans, *more))
@@ -47,7 +47,7 @@ def _list_date_facts(file: ActivityDetails) -> Iterator[tuple[str, str]]:
     if held and (cancelled := [row for row in coming if row.cancelled]):
         yield (
             _("不办了"),
-            shorten_text("\n".join(wording.format_day_and_hours(row.starts_at, row.ends_at) for row in cancelled)),
+            shorten_text("\n".join(formatting.format_day_and_hours(row.starts_at, row.ends_at) for row in cancelled)),
         )
 
 
@@ -58,7 +58,7 @@ def _describe_how_to_sign_up(file: ActivityDetails) -> str:
     if row.places and row.closes_at:
         return _("%(n)s 个名额，报名到 %(until)s") % {
             "n": row.places,
-            "until": wording.format_weekday_and_time(row.closes_at),
+            "until": formatting.format_weekday_and_time(row.closes_at),
         }
     if row.traits.signs_up:
         return _("请先报名")
@@ -86,8 +86,8 @@ def _build_notice_post(file: ActivityDetails) -> GroupPost:
 
 
 def _build_draw_post(row: Activity) -> GroupPost:
-    tickets = lists.list_lottery_tickets(row)
-    lots = lists.compute_draw(row, tickets) if len(tickets) <= MOST_CODES else []
+    tickets = sign_up_lists.list_lottery_tickets(row)
+    lots = sign_up_lists.compute_draw(row, tickets) if len(tickets) <= MOST_CODES else []
     codes = [
         (_("抽中的报名号"), _("、").join(sorted(lot.ticket.code for lot in lots if lot.placed))),
         (_("候补，按先后"), _("、").join(lot.ticket.code for lot in lots if not lot.placed)),

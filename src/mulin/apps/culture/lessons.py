@@ -11,7 +11,7 @@ from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.culture.actions import lessons as actions
-from mulin.apps.culture.actions import uploading
+from mulin.apps.culture.actions import recording_uploads
 from mulin.apps.culture.actions.lessons import PUBLISH, STEPS, THREAD, WRITE
 from mulin.apps.culture.models import Lesson
 from mulin.core import events, gate
@@ -19,7 +19,7 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people import merging, personal_data
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
-from mulin.core.records import checks, entry_text, owed
+from mulin.core.records import checks, entry_text, tasks
 from mulin.core.records.models import Entry
 from mulin.core.records.writing import group_entries_by_thread
 
@@ -89,17 +89,17 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
 
 def register_lessons() -> None:
     gate.register(Lesson, LessonPolicy())
-    uploading.register_recording_jobs()
+    recording_uploads.register_recording_jobs()
     entry_text.register([THREAD], lambda line: (str(ENTRY_TEXTS[line.verb]), ""))
     checks.register(checks.Check("空中课堂", Lesson.objects.count, _verify_lessons))
     task = partial(
-        owed.TaskType,
+        tasks.TaskType,
         text="title",
         key="thread__number",
         day="thread__changed_at",
         due=lambda day: day + REVIEW_PERIOD,
     )
-    owed.register(
+    tasks.register(
         task(
             name="culture.review",
             title=_("审核课时"),

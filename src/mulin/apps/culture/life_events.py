@@ -10,8 +10,8 @@ from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
-from mulin.apps.culture.actions import date_notices, places, restoring
-from mulin.apps.culture.actions.holding import (
+from mulin.apps.culture.actions import date_notices, lottery, sign_up_restoration
+from mulin.apps.culture.actions.locking import (
     ActivityTransaction,
     activity_transaction,
     format_leader_vacancy_key,
@@ -20,11 +20,11 @@ from mulin.apps.culture.actions.holding import (
 from mulin.apps.culture.models import Activity, Association, Occasion, Presence, SignUp
 from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries.activities import ACTIVE
-from mulin.apps.culture.queries.unchecked import list_unchecked_guests
+from mulin.apps.culture.queries.cardless_review import list_unchecked_guests
 from mulin.core.gate import SYSTEM
 from mulin.core.groups import life_events as groups
 from mulin.core.groups.models import Group
-from mulin.core.notifications import personal
+from mulin.core.notifications import private_notices
 from mulin.core.people import guests, life_events
 from mulin.core.people.life_events import (
     DepartureContext,
@@ -78,7 +78,7 @@ def _end_sign_ups(work: DepartureContext) -> None:
                     undone=f"“{activity.title}”：先前通知错了，替您报名的那一位没有退出。",
                     subject=str(row.uuid),
                 )
-            places.advance_lottery(held)
+            lottery.advance_lottery(held)
 
 
 def _restore_sign_ups(work: DepartureUndoContext) -> None:
@@ -91,12 +91,12 @@ def _restore_sign_ups(work: DepartureUndoContext) -> None:
         with activity_transaction(row.activity.number, by=SYSTEM, now=work.now) as held:
             if work.mistake and not twin.exists():
                 if (dates.filter(pk=row.occasion_id) if row.occasion_id else dates).exists():
-                    restoring.restore_sign_up(held, row, state, since=work.since, offered=offered)
-                    places.advance_lottery(held)
+                    sign_up_restoration.restore_sign_up(held, row, state, since=work.since, offered=offered)
+                    lottery.advance_lottery(held)
                 row.refresh_from_db()
                 _report_restored_sign_up(work, held, row, state)
             else:
-                personal.withdraw_pending_notes([places.about(row)], now=work.now)
+                private_notices.withdraw_pending_notes([lottery.about(row)], now=work.now)
             date_notices.drop_date_notices_for_leavers(held, [row.person])
 
 
@@ -118,9 +118,9 @@ def _report_restored_sign_up(work: DepartureUndoContext, held: ActivityTransacti
     elif before == State.ENTERED and row.state in (State.IN, State.WAITING):
         text = "您有名额了。" if row.state == State.IN else "这次没有抽中。有人退出会通知您。"
     if row.state != State.OFFERED and (text or row.state == State.GONE):
-        personal.withdraw_pending_notes([places.about(row)], now=work.now)
+        private_notices.withdraw_pending_notes([lottery.about(row)], now=work.now)
     if text:
-        held.notify_people([(row.person, places.about(row), text)])
+        held.notify_people([(row.person, lottery.about(row), text)])
 
 
 def _remove_departing_leader(work: DepartureContext) -> None:
@@ -167,7 +167,7 @@ def drop_merged_duplicate_sign_ups(work: MergeContext) -> None:
     for row in sorted(both, key=_compute_sign_up_sort_key):
         if (row.activity_id, row.occasion_id) in seen:
             work.update_rows(SignUp.objects.filter(pk=row.pk), state=State.GONE.value, lost=False)
-            personal.withdraw_pending_notes([places.about(row)], now=work.now)
+            private_notices.withdraw_pending_notes([lottery.about(row)], now=work.now)
         seen.add((row.activity_id, row.occasion_id))
 
 
@@ -176,7 +176,7 @@ def offer_freed_places(work: MergeContext) -> None:
     coming = list_upcoming_sign_ups(work.now).filter(person=work.kept, activity__places__isnull=False)
     for number in sorted(set(coming.values_list("activity__thread__number", flat=True))):
         with activity_transaction(number, by=SYSTEM, now=work.now) as held:
-            places.advance_lottery(held)
+            lottery.advance_lottery(held)
 
 
 def refit_sign_ups_after_unmerge(work: MergeContext) -> None:
@@ -190,8 +190,8 @@ def refit_sign_ups_after_unmerge(work: MergeContext) -> None:
             continue
         with activity_transaction(row.activity.number, by=SYSTEM, now=work.now) as held:
             SignUp.objects.filter(pk=row.pk).update(state=State.GONE)
-            restoring.restore_sign_up(held, row, row.state, since=work.since or work.now)
-            places.advance_lottery(held)
+            sign_up_restoration.restore_sign_up(held, row, row.state, since=work.since or work.now)
+            lottery.advance_lottery(held)
             before = row.state
             row.refresh_from_db()
             _report_restored_sign_up(

@@ -9,12 +9,13 @@ from django.db.models import Q
 from django.urls import reverse
 from django.utils import translation
 
-from mulin.apps.culture.actions.holding import format_spoken_time
+from mulin.apps.culture.actions.locking import format_spoken_time
 from mulin.apps.culture.models import Activity, Occasion
-from mulin.apps.culture.queries import lists
+from mulin.apps.culture.queries import sign_up_lists
 from mulin.apps.culture.queries.activities import ActivityDetails
-from mulin.apps.culture.rules import kinds, wording
-from mulin.core import costs, news
+from mulin.apps.culture.rules import formatting, kinds
+from mulin.core.parsing import amounts
+from mulin.core.publications import news
 from mulin.core.records import money
 from mulin.core.records.days import to_local_date
 
@@ -46,11 +47,11 @@ def _build_report_story(file: ActivityDetails, span: news.NewsPeriod) -> news.St
     if row.hoped and whole:
         text[0] += f"，原来希望来{row.hoped}人次"
     if row.day_code and held[0] == next(slot for slot in file.slots if slot.row.came):
-        wanted = sum(one.people for one in lists.list_lottery_tickets(row))
+        wanted = sum(one.people for one in sign_up_lists.list_lottery_tickets(row))
         text.append(f"{wanted}位报名，{row.drawn_for}个名额是抽签定的；没抽中的，下次多一支签")
     if helped := sum(slot.helped for slot in held):
         minutes = sum(slot.helped * slot.row.minutes for slot in held)
-        text.append(f"邻居来帮忙{helped}人次，一共{wording.format_duration(minutes).replace(' ', '')}")
+        text.append(f"邻居来帮忙{helped}人次，一共{formatting.format_duration(minutes).replace(' ', '')}")
     off = {
         (news.format_chinese_date(to_local_date(slot.row.starts_at)), slot.row.why): None
         for slot in there
@@ -58,7 +59,7 @@ def _build_report_story(file: ActivityDetails, span: news.NewsPeriod) -> news.St
     }
     text += [f"{day}的安排取消了：{why}" for day, why in off]
     if whole and (went := money.compute_money_totals(file.money).went):
-        text.append(f"一共花了{costs.format_hundredths(went)}元，每一笔都可以查")
+        text.append(f"一共花了{amounts.format_hundredths(went)}元，每一笔都可以查")
     return _build_story(
         row, "held", f"{row.title}：{counted}", [*text, row.outcome if whole else ""], 7 if row.traits.whole else 4
     )

@@ -12,7 +12,7 @@ from django.db.models import QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.culture.actions import places, signing
+from mulin.apps.culture.actions import lottery, sign_ups
 from mulin.apps.culture.life_events import (
     drop_merged_duplicate_sign_ups,
     offer_freed_places,
@@ -21,16 +21,16 @@ from mulin.apps.culture.life_events import (
 from mulin.apps.culture.models import Activity, Presence, SignUp
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.notifications import personal
-from mulin.core.people import dealings, merging, personal_data
-from mulin.core.people.dealings import HistoryItem
+from mulin.core.notifications import private_notices
+from mulin.core.people import history, merging, personal_data
+from mulin.core.people.history import HistoryItem
 from mulin.core.people.models import Person, Proof
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 
 
 def anonymize_participation(sign_ups: QuerySet[SignUp], presences: QuerySet[Presence]) -> int:
     """Remove the personal data from sign-ups and attendance rows; return how many rows were changed."""
-    personal.delete_notifications_about([places.about(row) for row in sign_ups])
+    private_notices.delete_notifications_about([lottery.about(row) for row in sign_ups])
     gone = presences.update(person=None, name="", sign_up=None, confirmer="")
     sign_ups.filter(state=SignUp.State.PENDING).update(state=SignUp.State.GONE)
     typed = {"name": "", "door": "", "secret_mac": "", "unchecked": False}
@@ -65,7 +65,7 @@ def _plan_erasure(person: Person) -> Iterator[ErasureOutcome]:
 
 
 def _erase_personal_data(person: Person, _by: Viewer, now: datetime) -> ErasureResult:
-    signing.cancel_future_signups(person, now=now)
+    sign_ups.cancel_future_signups(person, now=now)
     gone = anonymize_participation(SignUp.objects.filter(person=person), Presence.objects.filter(person=person))
     return ErasureResult(
         gone + Activity.objects.filter(leader=person).update(leader=None) + _list_certificates(person).delete()[0]
@@ -105,4 +105,4 @@ def register_personal_data() -> None:
         parted=refit_sign_ups_after_unmerge,
     )
     merging.register("activities", part)
-    dealings.register("activities", _list_history_items, dealings.Topic.ACTIVITIES)
+    history.register("activities", _list_history_items, history.Topic.ACTIVITIES)

@@ -6,7 +6,7 @@ from django.urls import URLPattern, path
 
 from mulin.apps.culture import association_urls, lesson_urls
 from mulin.apps.culture.desk import activities as running
-from mulin.apps.culture.desk import checking, occasions, pasting, sign_ups
+from mulin.apps.culture.desk import cardless_review, occasions, pasted_sign_ups, sign_ups
 from mulin.apps.culture.views import activities, cardless, printing
 
 app_name = "culture"
@@ -24,9 +24,9 @@ urlpatterns: list[URLPattern] = [
     path("desk/activities/<str:number>/<int:order>/", occasions.manage_occasion, name="occasion"),
     path("desk/activities/<str:number>/sign-ups/", sign_ups.list_activity_sign_ups, name="sign_ups"),
     path("desk/activities/<str:number>/helpers/", sign_ups.list_activity_helpers, name="helpers"),
-    path("desk/activities/<str:number>/sign-ups/check/", checking.check_sign_ups, name="check_sign_ups"),
-    path("desk/activities/<str:number>/sign-ups/paste/", pasting.paste_sign_ups, name="paste_sign_ups"),
-    path("desk/activities/<str:number>/<int:order>/paste/", pasting.paste_sign_ups, name="paste_helpers"),
+    path("desk/activities/<str:number>/sign-ups/check/", cardless_review.check_sign_ups, name="check_sign_ups"),
+    path("desk/activities/<str:number>/sign-ups/paste/", pasted_sign_ups.paste_sign_ups, name="paste_sign_ups"),
+    path("desk/activities/<str:number>/<int:order>/paste/", pasted_sign_ups.paste_sign_ups, name="paste_helpers"),
     path("desk/activities/<str:number>/<slug:name>.pdf", printing.download_activity_document, name="paper"),
     *association_urls.urlpatterns,
     *lesson_urls.urlpatterns,

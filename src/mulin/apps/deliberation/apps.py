@@ -14,45 +14,48 @@ class DeliberationConfig(AppConfig):
         """Register the room's event types and the app's policies, personal data, checks and event handlers."""
         from mulin.apps.deliberation import (  # noqa: PLC0415
             checks,
-            dealings,
             entry_text,
             figures,
             group_posts,
+            history,
             merging,
             news,
-            owed,
             personal_data,
             policies,
             retention,
+            tasks,
         )
-        from mulin.apps.deliberation.actions import informing, listening  # noqa: PLC0415
-        from mulin.apps.deliberation.desk.after import extend_meeting_record  # noqa: PLC0415
-        from mulin.apps.deliberation.queries.course import build_posting_end_subquery, build_remark_meetings_filter  # noqa: PLC0415
-        from mulin.apps.deliberation.queries.ticking import list_settled_priorities  # noqa: PLC0415
+        from mulin.apps.deliberation.actions import event_handlers, notifying  # noqa: PLC0415
+        from mulin.apps.deliberation.desk.meeting_record import extend_meeting_record  # noqa: PLC0415
+        from mulin.apps.deliberation.queries.option_ballots import list_settled_priorities  # noqa: PLC0415
+        from mulin.apps.deliberation.queries.related_meetings import (  # noqa: PLC0415
+            build_posting_end_subquery,
+            build_remark_meetings_filter,
+        )
         from mulin.apps.deliberation.rules import room  # noqa: PLC0415
-        from mulin.core import priorities  # noqa: PLC0415
         from mulin.core.meetings import audience, rules  # noqa: PLC0415
-        from mulin.core.meetings.queries import announced  # noqa: PLC0415
-        from mulin.core.meetings.queries.course import register  # noqa: PLC0415
+        from mulin.core.meetings.queries import upcoming  # noqa: PLC0415
+        from mulin.core.meetings.queries.related_meetings import register  # noqa: PLC0415
         from mulin.core.meetings.views import record  # noqa: PLC0415
         from mulin.core.notifications import contacts  # noqa: PLC0415
+        from mulin.core.publications import priorities  # noqa: PLC0415
 
         rules.register_event_types(room.ROOM_EVENT_TYPES, self.label)
         register(build_remark_meetings_filter)
         record.register(self.label, extend_meeting_record)
-        announced.register(self.label, build_posting_end_subquery)
-        audience.register(self.label, informing.list_participant_recipients)
-        contacts.register(informing.APP, informing.get_objector_contacts)
+        upcoming.register(self.label, build_posting_end_subquery)
+        audience.register(self.label, notifying.list_participant_recipients)
+        contacts.register(notifying.APP, notifying.get_objector_contacts)
         priorities.register(self.label, list_settled_priorities)
         policies.register_policies()
         group_posts.register_group_posts()
         merging.register_merging()
-        owed.register_tasks()
+        tasks.register_tasks()
         personal_data.register_personal_data()
-        dealings.register_history()
+        history.register_history()
         retention.register_retention()
         entry_text.register_entry_text()
         figures.register_figures()
         news.register_news()
         checks.register_checks()
-        listening.register_event_handlers()
+        event_handlers.register_event_handlers()

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from mulin.apps.deliberation import projection
-from mulin.apps.deliberation.actions import holding
+from mulin.apps.deliberation.actions import resolution_transaction
 from mulin.apps.deliberation.models import Resolution, SeriesStep
 from mulin.apps.deliberation.rules import resolution as resolution_rules
 from mulin.apps.deliberation.rules import room as room_rules
@@ -40,7 +40,9 @@ def _describe_resolution_faults(row: Resolution | None, lines: list[EntryData]) 
     if row is None or state is None:
         yield "台账里有这个决议，决议里却没有"
     else:
-        yield from (f"决议和台账不一致：{what}" for what in holding.list_resolution_mismatches(row, state))
+        yield from (
+            f"决议和台账不一致：{what}" for what in resolution_transaction.list_resolution_mismatches(row, state)
+        )
 
 
 def _verify_resolutions() -> Iterator[int | Finding]:

@@ -8,9 +8,9 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.core import costs
-from mulin.core.language import format_short_date
+from mulin.core.i18n.language import format_short_date
 from mulin.core.meetings import entry_text as meetings_entry_text
+from mulin.core.parsing import amounts
 from mulin.core.records import entry_text
 from mulin.core.records.writing import EntryData
 
@@ -52,8 +52,8 @@ _ROOM: dict[str, Callable[[Fact], tuple[str, str]]] = {
     "count_corrected": lambda fact: (_("票数更正了：%(reason)s") % fact, " ".join(_describe_vote_count(fact))),
     "motion_reopened": lambda _fact: (_("人数不够时的动议，重新来议"), ""),
     "options_listed": lambda fact: (
-        _("列出选项，一共 %(money)s") % {"money": costs.format_amount(fact["money"])},
-        _("；").join(f"{name} {costs.format_amount(cost)}" for name, cost in fact["options"]),
+        _("列出选项，一共 %(money)s") % {"money": amounts.format_amount(fact["money"])},
+        _("；").join(f"{name} {amounts.format_amount(cost)}" for name, cost in fact["options"]),
     ),
     "slips_typed": lambda _fact: (_("录了勾的单子"), ""),
     "slip_corrected": lambda fact: (_("第 %(slip)s 张单子更正了") % fact, ""),

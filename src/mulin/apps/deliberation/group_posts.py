@@ -8,16 +8,16 @@ from datetime import datetime
 from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.models import Resolution
-from mulin.apps.deliberation.paper.before import describe_who_may_attend
-from mulin.apps.deliberation.paper.frame import format_meeting_time
+from mulin.apps.deliberation.paper.page_layout import format_meeting_time
+from mulin.apps.deliberation.paper.pre_meeting import describe_who_may_attend
 from mulin.apps.deliberation.queries.meeting import build_meeting_page, load_meeting_record
-from mulin.core import group_posts
 from mulin.core.gate import ANONYMOUS
-from mulin.core.group_posts import GroupPost, shorten_text
-from mulin.core.language import format_short_date
+from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.stored_titles import translate_stored_text
 from mulin.core.meetings.models import Meeting
+from mulin.core.publications import group_posts
+from mulin.core.publications.group_posts import GroupPost, shorten_text
 from mulin.core.records.models import Thread
-from mulin.core.retelling import translate_stored_text
 
 
 def build_meeting_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:

@@ -13,11 +13,12 @@ from mulin.apps.deliberation.queries.meeting import (
     build_meeting_page,
     load_meeting_record,
 )
-from mulin.core import gate, news
+from mulin.core import gate
 from mulin.core.gate import ANONYMOUS
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.queries import HELD_STATES
-from mulin.core.news import (
+from mulin.core.publications import news
+from mulin.core.publications.news import (
     TALKS,
     NewsPeriod,
     Story,

@@ -10,7 +10,7 @@ from uuid import UUID
 from django.db.models import Model
 
 from mulin.apps.deliberation.models import Appraisal, Count, Motion, Opinion, Remark, Speech
-from mulin.apps.deliberation.rules import counting, state
+from mulin.apps.deliberation.rules import state, vote_counts
 from mulin.apps.deliberation.rules.state import Room
 from mulin.core.meetings.models import Attendance, Meeting
 from mulin.core.records.models import Sealed
@@ -110,7 +110,9 @@ def save_room_rows(meeting: Meeting, before: Room, after: Room, known: Mapping[s
             if isinstance(one, state.Motion) and (one.vote or one.earlier):
                 row.counts.all().delete()
                 counts = one.vote.counts if one.vote else ()
-                Count.objects.bulk_create(Count(motion=row, **counting.build_count_columns(count)) for count in counts)
+                Count.objects.bulk_create(
+                    Count(motion=row, **vote_counts.build_count_columns(count)) for count in counts
+                )
     return written
 
 

@@ -10,13 +10,13 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.deliberation.actions.holding import resolution_transaction
-from mulin.apps.deliberation.actions.informing import announce_corrected_period
+from mulin.apps.deliberation.actions.notifying import announce_corrected_period
+from mulin.apps.deliberation.actions.resolution_transaction import resolution_transaction
 from mulin.apps.deliberation.actions.resolutions import postpone_early_duties
 from mulin.apps.deliberation.models import Resolution
-from mulin.apps.deliberation.rules import counting, room
+from mulin.apps.deliberation.rules import room, vote_counts
 from mulin.core import gate
-from mulin.core.meetings.actions.reckoning import compute_posting_period_end
+from mulin.core.meetings.actions.deadlines import compute_posting_period_end
 from mulin.core.meetings.rules.validity import list_action_violations, require_no_blocking_violations
 from mulin.core.records.day_corrections import (
     CorrectableDate,
@@ -30,7 +30,7 @@ from mulin.core.records.writing import RegisterWriter, load_thread_entries
 def _list_correctable_days(row: Resolution) -> Iterator[CorrectableDate]:
     def derive(hung: datetime) -> dict[str, str]:
         meeting, _room = room.compute_meeting_and_room(load_thread_entries(row.meeting.thread))
-        procedure = counting.get_meeting_procedure(meeting)
+        procedure = vote_counts.get_meeting_procedure(meeting)
         require_no_blocking_violations(list_action_violations(procedure, meeting, "post_resolution", hung))
         return {"until": compute_posting_period_end(procedure, hung).isoformat()}
 

@@ -4,7 +4,15 @@ from __future__ import annotations
 
 from django.urls import path
 
-from mulin.apps.deliberation.desk import after, counts, opinions, resolution_list, room, seats, units
+from mulin.apps.deliberation.desk import (
+    meeting_record,
+    opinions,
+    resolution_list,
+    room,
+    sign_in_corrections,
+    units,
+    vote_counts,
+)
 from mulin.apps.deliberation.desk import resolutions as desk
 from mulin.apps.deliberation.views import calendar, meetings, objections, paper, resolutions
 
@@ -21,15 +29,19 @@ urlpatterns = [
     path("resolutions/<str:number>/object/", objections.submit_resolution_objection, name="object"),
     path("unit/invitations/<uuid:uuid>/", units.answer_meeting_invitation, name="invitation"),
     path("unit/duties/<uuid:uuid>/", units.report_duty_done, name="duty"),
-    path("desk/meetings/<str:number>/count/<uuid:motion>/", counts.edit_vote_count, name="count"),
+    path("desk/meetings/<str:number>/count/<uuid:motion>/", vote_counts.edit_vote_count, name="count"),
     path("desk/rooms/", room.show_offline_room_shell, name="room_shell"),
     path("desk/meetings/room.js", room.serve_room_service_worker, name="room_worker"),
-    path("desk/meetings/<str:number>/seat/<uuid:seat>/who/", seats.correct_sign_in, name="wrong_seat"),
+    path("desk/meetings/<str:number>/seat/<uuid:seat>/who/", sign_in_corrections.correct_sign_in, name="wrong_seat"),
     path("desk/meetings/<str:number>/room/", room.show_meeting_room, name="room"),
     path("desk/meetings/<str:number>/room/who/", room.show_room_status, name="room_who"),
     path("desk/meetings/<str:number>/room/<slug:what>/", room.submit_room_act, name="room_act"),
-    path("desk/meetings/<str:number>/after/", after.serve_legacy_minutes_page, name="keep_minutes"),
-    path("desk/meetings/<str:number>/after/<slug:what>/", after.serve_legacy_minutes_page, name="keep_minutes_do"),
+    path("desk/meetings/<str:number>/after/", meeting_record.serve_legacy_minutes_page, name="keep_minutes"),
+    path(
+        "desk/meetings/<str:number>/after/<slug:what>/",
+        meeting_record.serve_legacy_minutes_page,
+        name="keep_minutes_do",
+    ),
     path("desk/meetings/<str:number>/opinions/", opinions.list_opinions, name="opinions"),
     path("desk/resolutions/", resolution_list.list_resolutions, name="resolutions_desk"),
     path("desk/resolutions/<str:number>/", desk.manage_resolution, name="resolution_desk"),

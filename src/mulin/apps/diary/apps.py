@@ -12,7 +12,7 @@ class DiaryConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the policy, personal data, retention, search, the nightly check and tasks."""
-        from mulin.apps.diary import checks, merging, owed, personal_data, policies, profile, retention, search  # noqa: PLC0415
+        from mulin.apps.diary import checks, merging, personal_data, policies, profile, retention, search, tasks  # noqa: PLC0415
         from mulin.apps.diary.actions import recordings  # noqa: PLC0415
 
         policies.register_policies()
@@ -22,5 +22,5 @@ class DiaryConfig(AppConfig):
         search.register_search()
         profile.register_profile()
         checks.register_checks()
-        owed.register_tasks()
+        tasks.register_tasks()
         recordings.register_conversion_job()

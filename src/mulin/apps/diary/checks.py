@@ -9,7 +9,7 @@ from django.db.models import Exists, F, OuterRef
 from mulin.apps.diary.models import DiaryEntry, DiaryPhoto, DiaryThing, DiaryVoice
 from mulin.apps.diary.rules import CLOCK_TOLERANCE, EDIT_WINDOW, WITH_DAY
 from mulin.apps.voice.models import Channel
-from mulin.apps.voice.rules.words import MAX_TEXT_LENGTH
+from mulin.apps.voice.rules.text_cleaning import MAX_TEXT_LENGTH
 from mulin.core.records import checks
 from mulin.core.records.checks import Finding
 

@@ -14,9 +14,9 @@ from mulin.apps.voice.actions.photos import MAX_PHOTOS
 from mulin.apps.voice.forms.fields import LocationField, ManyFilesInput, PhotosField, WordsField
 from mulin.apps.voice.models import VoiceKind
 from mulin.core.access.models import Login
-from mulin.core.fields import DayField, MomentField, TickedKeysField, TokenForm
+from mulin.core.forms.fields import DayField, MomentField, TickedKeysField, TokenForm
+from mulin.core.forms.recording_field import RecordingField
 from mulin.core.places.models import Place
-from mulin.core.recording_field import RecordingField
 
 
 class ResolutionForm(TokenForm):

@@ -16,7 +16,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.diary.models import DiaryEntry, DiaryRecording
 from mulin.apps.diary.search import DIARY
-from mulin.core.access.naming import get_public_actor_names
+from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.gate import Viewer
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person

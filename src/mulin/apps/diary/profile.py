@@ -12,9 +12,9 @@ from django.utils.translation import gettext as _
 from mulin.apps.diary.models import DiaryEntry
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.people import dealings, profile
+from mulin.core.people import history, profile
 from mulin.core.people.cells import build_visit_link
-from mulin.core.people.dealings import HistoryItem, Topic
+from mulin.core.people.history import HistoryItem, Topic
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind
 
@@ -55,6 +55,6 @@ def _build_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.Pr
 
 def register_profile() -> None:
     """Register the diary's part of a resident's history, profile and last visit."""
-    dealings.register("diary", _list_diary_history, Topic.VISITS)
+    history.register("diary", _list_diary_history, Topic.VISITS)
     profile.register("diary", _build_profile)
     profile.register_visit_source("diary", _find_last_visits, verb=DIARY_PERMISSION, since=_match_visited_people)

@@ -8,7 +8,7 @@ from datetime import UTC, date, datetime, timedelta
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.rules.words import clean_limited_text
+from mulin.apps.voice.rules.text_cleaning import clean_limited_text
 from mulin.core.refusals import Refusal
 
 EDIT_WINDOW = timedelta(days=1)

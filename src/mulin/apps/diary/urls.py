@@ -2,22 +2,22 @@
 
 from django.urls import path
 
-from mulin.apps.diary.desk import entries, entry, handover, note, phone, printing
+from mulin.apps.diary.desk import entries, entry, handover, offline_sync, printing, quick_notes
 
 app_name = "diary"
 urlpatterns = [
     path("", entries.list_diary_entries, name="diary"),
-    path("note/", note.take_quick_note, name="note"),
-    path("note/send/", note.receive_quick_note, name="note_send"),
-    path("note/offline/", note.show_offline_note_page, name="note_shell"),
-    path("note/worker.js", note.serve_note_service_worker, name="note_worker"),
+    path("note/", quick_notes.take_quick_note, name="note"),
+    path("note/send/", quick_notes.receive_quick_note, name="note_send"),
+    path("note/offline/", quick_notes.show_offline_note_page, name="note_shell"),
+    path("note/worker.js", quick_notes.serve_note_service_worker, name="note_worker"),
     path("photo/<uuid:uuid>/", entry.show_diary_photo, name="photo"),
     path("recording/<uuid:uuid>/", entry.play_diary_recording, name="recording"),
     path("due/", entries.list_diary_follow_ups, name="due"),
-    path("who/", phone.report_signed_in_worker, name="who"),
-    path("send/", phone.receive_diary_entry, name="send"),
-    path("offline/", phone.show_offline_diary_page, name="shell"),
-    path("worker.js", phone.serve_diary_service_worker, name="worker"),
+    path("who/", offline_sync.report_signed_in_worker, name="who"),
+    path("send/", offline_sync.receive_diary_entry, name="send"),
+    path("offline/", offline_sync.show_offline_diary_page, name="shell"),
+    path("worker.js", offline_sync.serve_diary_service_worker, name="worker"),
     path("hand-over/", handover.list_diary_handovers, name="handover"),
     path("hand-over/<uuid:uuid>/back/", handover.withdraw_diary_handover, name="back"),
     path("of/<uuid:uuid>/", handover.show_handed_over_diary, name="handed"),

@@ -19,17 +19,13 @@ class ElectionConfig(AppConfig):
             checks,
             entry_text,
             news,
-            owed,
             personal_data,
             policies,
             procedures,
             retention,
+            tasks,
         )
-        from mulin.apps.election.actions import (  # noqa: PLC0415
-            date_notices,
-            opening,
-            results,
-        )
+        from mulin.apps.election.actions import date_notices, results, scheduling  # noqa: PLC0415
         from mulin.core import events  # noqa: PLC0415
         from mulin.core.meetings.actions.transition import register_guard  # noqa: PLC0415
         from mulin.core.notifications import appointments, bare_names  # noqa: PLC0415
@@ -37,14 +33,14 @@ class ElectionConfig(AppConfig):
         checks.register_checks()
         personal_data.register_personal_data()
         retention.register_retention()
-        owed.register_tasks()
+        tasks.register_tasks()
         policies.register_policies()
         entry_text.register_entry_text()
         news.register_news()
         procedures.register_procedures()
         arrangements.register()
-        events.subscribe(events.MeetingCalled, opening.on_meeting_called)
+        events.subscribe(events.MeetingCalled, scheduling.on_meeting_called)
         events.subscribe(events.PledgeTaken, results.on_pledge_taken)
-        register_guard(self.label, opening.require_organiser_not_candidate)
+        register_guard(self.label, scheduling.require_organiser_not_candidate)
         appointments.register(date_notices.STYLE)
         bare_names.register("election", date_notices.find_names)

@@ -12,10 +12,10 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.election.actions.date_notices import list_concerned, list_unregistered
 from mulin.apps.election.models import Election
 from mulin.apps.election.policies import RUN_PERMISSION
-from mulin.core.notifications import watching
+from mulin.core.notifications import arrangement_checks
+from mulin.core.notifications.arrangement_checks import Arrangement, Cause, Obstacle
 from mulin.core.notifications.kinds import MessageWording
-from mulin.core.notifications.short_forms import ShortMessage
-from mulin.core.notifications.watching import Arrangement, Cause, Obstacle
+from mulin.core.notifications.template_fields import ShortMessage
 from mulin.core.places.models import Facility
 from mulin.core.places.open_days import HoursHistory, is_permanently_closed
 from mulin.core.records.days import to_local_date
@@ -47,7 +47,7 @@ def list_arrangements(now: datetime) -> Iterator[Arrangement]:
         elif history.is_now_outside_hours(
             room, row.starts_at, row.starts_at + OPENING, arranged_at=row.thread.opened_at
         ):
-            obstacle = watching.build_opening_hours_obstacle(title, room.name)
+            obstacle = arrangement_checks.build_opening_hours_obstacle(title, room.name)
         yield Arrangement(
             key=f"{number}/{room.uuid}",
             title=title,
@@ -64,12 +64,14 @@ def list_arrangements(now: datetime) -> Iterator[Arrangement]:
                 f"{title}：{room.name}又能用了，照常在那里投票。",
                 ShortMessage(f"{room.name}又能用了，照常投票", title=title),
             ),
-            all_clear_after=watching.build_opening_hours_all_clear(title, room.name),
+            all_clear_after=arrangement_checks.build_opening_hours_all_clear(title, room.name),
         )
 
 
 def register() -> None:
     """Have the elections watched."""
-    watching.register(
-        watching.ArrangementWatch("election.setback", _("调整受影响的选举"), RUN_PERMISSION, list_arrangements)
+    arrangement_checks.register(
+        arrangement_checks.ArrangementWatch(
+            "election.setback", _("调整受影响的选举"), RUN_PERMISSION, list_arrangements
+        )
     )

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from mulin.apps.election.actions.holding import build_election_columns
+from mulin.apps.election.actions.election_transaction import build_election_columns
 from mulin.apps.election.models import Custody, Election
 from mulin.apps.election.queries import count
-from mulin.apps.election.queries.file import (
+from mulin.apps.election.queries.election_file import (
     ELECTION_RELATIONS,
     ElectionFile,
     compute_candidate_digest,

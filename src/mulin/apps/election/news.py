@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from django.urls import reverse
 
 from mulin.apps.election.models import Election
-from mulin.apps.election.queries import count, plan
-from mulin.apps.election.queries.file import list_visible_elections, load_election_file
-from mulin.core import news
+from mulin.apps.election.queries import count, schedule
+from mulin.apps.election.queries.election_file import list_visible_elections, load_election_file
 from mulin.core.gate import ANONYMOUS
+from mulin.core.publications import news
 
 
 def _list_election_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
@@ -37,7 +37,7 @@ def _list_election_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
         ]
         text += [
             f"{one.row}承诺：{'；'.join(row.text.rstrip('。') for row in one.pledges)}。"
-            for one in plan.list_candidate_rows(file)
+            for one in schedule.list_candidate_rows(file)
             if one.won and one.pledges
         ]
         yield news.Story(

@@ -14,15 +14,15 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.election.models import Candidate, Custody, Election, Objection, Seat, Voter
 from mulin.apps.election.policies import ENDED_PHASES
-from mulin.apps.election.queries import file
-from mulin.apps.election.rules import marks
+from mulin.apps.election.queries import election_file
+from mulin.apps.election.rules import ballot_marks
 from mulin.core.gate import Viewer
 from mulin.core.meetings.personal_data import ERASED_NAME
 from mulin.core.people import merging, personal_data
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 from mulin.core.places.queries import get_community_path
-from mulin.core.records.sealed import redact_sealed_texts
+from mulin.core.records.sealed_texts import redact_sealed_texts
 from mulin.core.refusals import require
 
 RUNNING = _("选举还没有结束，名单要留着")
@@ -43,7 +43,9 @@ def _list_box_custodies(person: Person) -> list[Custody]:
     """Return the ballot box custody rows that name a person; custodians are recorded by name only."""
     rows = Custody.objects.filter(box__election__place__path=get_community_path(person.place_path))
     return [
-        one for one in rows.filter(keepers__contains=person.name) if person.name in marks.split_typed_names(one.keepers)
+        one
+        for one in rows.filter(keepers__contains=person.name)
+        if person.name in ballot_marks.split_typed_names(one.keepers)
     ]
 
 
@@ -57,7 +59,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         if voter.holder:
             yield row(voter.election, _("委托投票"), voter.holder.name)
     for objection in Objection.objects.filter(person=person):
-        to_result = objection.order in file.load_election_file(objection.election).state.result_objections
+        to_result = objection.order in election_file.load_election_file(objection.election).state.result_objections
         yield row(objection.election, _("对结果的异议") if to_result else _("对名单的申诉"), objection.text.text)
     for seat in Seat.objects.filter(person=person):
         yield row(seat.table.election, _("唱票、计票"), seat.get_role_display())
@@ -81,7 +83,9 @@ def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
     gone += Seat.objects.filter(TABLE_OVER, person=person).update(person=None, name=ERASED_NAME)
     for one in _list_box_custodies(person):
         if one.box.election.phase in ENDED_PHASES:
-            names = [ERASED_NAME if name == person.name else name for name in marks.split_typed_names(one.keepers)]
+            names = [
+                ERASED_NAME if name == person.name else name for name in ballot_marks.split_typed_names(one.keepers)
+            ]
             gone += Custody.objects.filter(pk=one.pk).update(keepers="、".join(names)[:400])
     # Only rows of running elections are left: they keep the name and lose the link to the person.
     running = sum(

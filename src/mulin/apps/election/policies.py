@@ -10,7 +10,7 @@ from mulin.apps.election.models import Candidate, Custody, Election, Objection, 
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 
 RUN_PERMISSION = "election.run"
 OVERSEE_PERMISSION = "election.oversee"

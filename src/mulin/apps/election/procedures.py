@@ -9,10 +9,10 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.election.policies import RUN_PERMISSION
-from mulin.apps.election.rules import wording
-from mulin.apps.election.rules.usual import SHIPPED, ElectionRules, parse_election_rules
-from mulin.core.fields import WholeNumberField
-from mulin.core.meetings import kinds
+from mulin.apps.election.rules import rules_text
+from mulin.apps.election.rules.defaults import SHIPPED, ElectionRules, parse_election_rules
+from mulin.core.forms.fields import WholeNumberField
+from mulin.core.meetings import rule_kinds
 from mulin.core.meetings.rules.procedure import LOCAL, UNVERIFIED
 
 RANGES = {
@@ -26,15 +26,15 @@ RANGES = {
 
 def _build_rule_fields(rules: ElectionRules) -> dict[str, forms.Field]:
     made: dict[str, forms.Field] = {
-        name: WholeNumberField(label=wording.LABELS[name], min_value=least, max_value=most)
+        name: WholeNumberField(label=rules_text.LABELS[name], min_value=least, max_value=most)
         for name, (least, most) in RANGES.items()
         if getattr(SHIPPED[rules.code], "proxies" if name == "proxy_days" else name)
     }
-    for name, choices in wording.CHOICES.items():
-        made[name] = forms.ChoiceField(label=wording.LABELS[name], choices=choices, widget=forms.RadioSelect)
+    for name, choices in rules_text.CHOICES.items():
+        made[name] = forms.ChoiceField(label=rules_text.LABELS[name], choices=choices, widget=forms.RadioSelect)
     made["nomination"] = forms.TypedChoiceField(  # forms of earlier releases do not send it
-        label=wording.LABELS["nomination"],
-        choices=wording.CHOICES["nomination"],
+        label=rules_text.LABELS["nomination"],
+        choices=rules_text.CHOICES["nomination"],
         widget=forms.RadioSelect,
         required=False,
         empty_value=rules.nomination,
@@ -55,14 +55,14 @@ def _is_laxer_than_binding(above: ElectionRules, name: str, value: Any) -> bool:
 
 def _summarize_rules(rules: ElectionRules) -> str:
     said = gettext("%(title)s：%(words)s")
-    return gettext("；").join(said % vars(wording.get_rule_figure(rules, one)) for one in ("turnout", "majority"))
+    return gettext("；").join(said % vars(rules_text.get_rule_figure(rules, one)) for one in ("turnout", "majority"))
 
 
 def register_procedures() -> None:
-    kind = kinds.RuleKind(
+    kind = rule_kinds.RuleKind(
         shipped=SHIPPED,
         read=parse_election_rules,
-        figures=lambda rules, _earlier: wording.list_rule_figures(rules),
+        figures=lambda rules, _earlier: rules_text.list_rule_figures(rules),
         in_short=_summarize_rules,
         laxer=_is_laxer_than_binding,
         verb=RUN_PERMISSION,
@@ -70,4 +70,4 @@ def register_procedures() -> None:
         title=_("选举的规则"),
         kept=_("已经开始办的选举还按原来的规则。"),
     )
-    kinds.register("election", kind)
+    rule_kinds.register("election", kind)

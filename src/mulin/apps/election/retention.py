@@ -15,7 +15,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.meetings.personal_data import ERASED_NAME
 from mulin.core.places.queries import build_village_filter
 from mulin.core.records import retention
-from mulin.core.records.provisions import VILLAGES_EXEMPT
+from mulin.core.records.retention_laws import VILLAGES_EXEMPT
 
 
 def _list_expired_elections(now: datetime, days: int) -> QuerySet[Election]:

@@ -13,11 +13,11 @@ from typing import Any
 from django.utils.text import format_lazy
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.election.actions.holding import build_election_columns
+from mulin.apps.election.actions.election_transaction import build_election_columns
 from mulin.apps.election.models import Custody, Election
-from mulin.apps.election.queries.file import compute_custody_digest
+from mulin.apps.election.queries.election_file import compute_custody_digest
 from mulin.apps.election.rules import fold
-from mulin.apps.election.rules.preparing import NOTICES
+from mulin.apps.election.rules.preparation import NOTICES
 from mulin.core import gate
 from mulin.core.records.day_corrections import (
     CorrectableDate,

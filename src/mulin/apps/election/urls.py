@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from django.urls import path
 
-from mulin.apps.election.desk import candidates, day, overview, voters
+from mulin.apps.election.desk import candidates, election_day, overview, voters
 from mulin.apps.election.views import counting, paper, public
 
 app_name = "election"
@@ -30,8 +30,8 @@ urlpatterns = [
     path("desk/elections/<str:number>/register/<uuid:uuid>/", voters.manage_voter, name="voter"),
     path("desk/elections/<str:number>/candidates/", candidates.list_election_candidates, name="candidates"),
     path("desk/elections/<str:number>/candidates/<int:order>/", candidates.manage_candidate, name="candidate"),
-    path("desk/elections/<str:number>/day/", day.manage_ballot_boxes, name="day"),
-    path("desk/elections/<str:number>/tables/", day.manage_counting_tables, name="tables"),
+    path("desk/elections/<str:number>/day/", election_day.manage_ballot_boxes, name="day"),
+    path("desk/elections/<str:number>/tables/", election_day.manage_counting_tables, name="tables"),
     path("desk/elections/<str:number>/ballots/<int:order>.pdf", paper.download_election_ballots, name="ballots"),
     path("desk/elections/<str:number>/<slug:name>.pdf", paper.download_election_printout, name="paper"),
 ]

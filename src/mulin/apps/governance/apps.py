@@ -14,7 +14,7 @@ class GovernanceConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's checks, policies, tasks, meeting audience and event handler with core."""
-        from mulin.apps.governance import checks, entry_text, owed, personal_data, policies, retention  # noqa: PLC0415
+        from mulin.apps.governance import checks, entry_text, personal_data, policies, retention, tasks  # noqa: PLC0415
         from mulin.apps.governance.actions import demands, mandates  # noqa: PLC0415
         from mulin.core import events  # noqa: PLC0415
         from mulin.core.meetings import audience  # noqa: PLC0415
@@ -22,7 +22,7 @@ class GovernanceConfig(AppConfig):
         checks.register_checks()
         personal_data.register_personal_data()
         retention.register_retention()
-        owed.register_tasks()
+        tasks.register_tasks()
         policies.register_policies()
         entry_text.register_entry_text()
         audience.register(self.label, demands.list_demand_signer_recipients)

@@ -10,7 +10,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.governance.models import Demand
 from mulin.apps.governance.rules import GRADES
-from mulin.core.fields import DayField, TokenForm, WholeNumberField
+from mulin.core.forms.fields import DayField, TokenForm, WholeNumberField
 from mulin.core.meetings.models import Listed
 from mulin.core.meetings.rules.powers import SUBJECTS, list_delegable_subjects
 from mulin.core.places.models import Kind, Place

@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.governance.models import Demand, Review
 from mulin.apps.governance.rules import GRADES
-from mulin.core.language import is_english_active
+from mulin.core.i18n.language import is_english_active
 from mulin.core.meetings.models import Meeting
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict
 from mulin.engines import typeset

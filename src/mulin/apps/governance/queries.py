@@ -11,7 +11,7 @@ from django.db.models import OuterRef, Q, QuerySet, Subquery
 from mulin.apps.governance import rules
 from mulin.apps.governance.models import Demand
 from mulin.core.groups.models import GroupKind
-from mulin.core.groups.serving import ServingMember, list_serving_members
+from mulin.core.groups.office_holders import ServingMember, list_serving_members
 from mulin.core.meetings.models import Capacity, Listed, Meeting
 from mulin.core.meetings.queries import HELD_STATES
 from mulin.core.meetings.queries.electorate import count_electorate

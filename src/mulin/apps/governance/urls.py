@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from django.urls import path
 
-from mulin.apps.governance.views import communities, demands, mandates, reviews
+from mulin.apps.governance.views import appraisals, communities, demands, mandates
 
 app_name = "governance"
 urlpatterns = [
@@ -14,10 +14,10 @@ urlpatterns = [
     path("demands/<str:number>/", demands.show_meeting_demand, name="demand"),
     path("demands/<str:number>/sheet.pdf", demands.download_signature_sheet, name="demand_pdf"),
     path("mandates/<str:number>/", mandates.show_mandate, name="mandate"),
-    path("ratings/<str:number>/", reviews.show_appraisal_result, name="rating"),
-    path("ratings/<str:number>/result.pdf", reviews.download_appraisal_result, name="rating_pdf"),
+    path("ratings/<str:number>/", appraisals.show_appraisal_result, name="rating"),
+    path("ratings/<str:number>/result.pdf", appraisals.download_appraisal_result, name="rating_pdf"),
     path("desk/governance/<str:code>/mandate/", mandates.submit_new_mandate, name="grant"),
     path("desk/meetings/<str:number>/items/<int:order>/subject/", mandates.edit_agenda_item_subject, name="item"),
-    path("desk/meetings/<str:number>/ratings/", reviews.edit_committee_ratings, name="rate"),
-    path("desk/meetings/<str:number>/ratings/ballot.pdf", reviews.download_appraisal_ballot, name="ballot_pdf"),
+    path("desk/meetings/<str:number>/ratings/", appraisals.edit_committee_ratings, name="rate"),
+    path("desk/meetings/<str:number>/ratings/ballot.pdf", appraisals.download_appraisal_ballot, name="ballot_pdf"),
 ]

@@ -19,22 +19,22 @@ from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings import audience, queries
-from mulin.core.meetings.actions.calling import clean_long_text, clean_required_line
 from mulin.core.meetings.actions.conditions import record_mediation_consent
+from mulin.core.meetings.actions.scheduling import clean_long_text, clean_required_line
 from mulin.core.meetings.models import Meeting
-from mulin.core.notifications import direct, hearing
+from mulin.core.notifications import delivery_records, direct_recipients
 from mulin.core.notifications.models import Notification
 from mulin.core.people.guests import GuestDetails, get_or_create_guest
 from mulin.core.people.models import Person
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Place
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
 from mulin.core.records.days import to_local_date
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.models import Thread
-from mulin.core.records.sealed import store_sealed_text
+from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.records.transaction import FoldedTransaction, action_transaction
 from mulin.core.records.writing import EntryData, RegisterWriter, write_to_register
 from mulin.core.refusals import require
@@ -126,14 +126,16 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         if not everybody:
             rows = rows.filter(person__in=self.case.parties.filter(order__in=self.state.agreed).values("person"))
         if everybody or self.case.phase == "asking" or self.state.session_on:
-            hearing.lapse_waiting(rows, self.writer.now)
+            delivery_records.lapse_waiting(rows, self.writer.now)
 
     def _notify_parties(self) -> None:
         with translation.override("zh-hans"):
             text = PHASE_NOTIFICATIONS[self.case.phase].format(court=rules.COURT, other_ways=rules.OTHER_WAYS)
         # While consent is being sought, only the parties who have not yet agreed are notified.
         parties = self.case.parties.exclude(order__in=self.state.agreed if self.case.phase == "asking" else ())
-        recipients = [audience.Recipient(direct.build_person_addressee(one.person)) for one in parties if one.person]
+        recipients = [
+            audience.Recipient(direct_recipients.build_person_addressee(one.person)) for one in parties if one.person
+        ]
         audience.notify_recipients(recipients, about=self.case.thread.number, text=text, now=self.writer.now)
 
 

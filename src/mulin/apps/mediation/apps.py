@@ -14,20 +14,12 @@ class MediationConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's checks, policies, tasks and other hooks with core."""
-        from mulin.apps.mediation import (  # noqa: PLC0415
-            checks,
-            entry_text,
-            notices,
-            owed,
-            personal_data,
-            policies,
-            retention,
-        )
+        from mulin.apps.mediation import checks, entry_text, notices, personal_data, policies, retention, tasks  # noqa: PLC0415
 
         checks.register_checks()
         personal_data.register_personal_data()
         retention.register_retention()
-        owed.register_tasks()
+        tasks.register_tasks()
         policies.register_policies()
         entry_text.register_entry_text()
         notices.register_notification_rules()

@@ -10,7 +10,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.mediation.actions import LONGEST
 from mulin.apps.mediation.rules import ANSWERS
-from mulin.core.fields import DayField, TokenForm, WholeNumberField
+from mulin.core.forms.fields import DayField, TokenForm, WholeNumberField
 from mulin.core.places.models import Place
 
 PARTY_HELP_TEXT = _("姓名、门牌或卡号；单位和外面的人，在名字后面写电话，没有电话的写“不在册”")

@@ -1,10 +1,10 @@
-"""The effect of departures and merges on a mediation's parties. The mediator's task is in `owed.py`."""
+"""The effect of departures and merges on a mediation's parties. The mediator's task is in `tasks.py`."""
 
 from __future__ import annotations
 
 from mulin.apps.mediation.models import Case
 from mulin.core.meetings.models import Meeting
-from mulin.core.notifications.short_forms import format_brief_time
+from mulin.core.notifications.template_fields import format_brief_time
 from mulin.core.people import life_events
 from mulin.core.people.life_events import DepartureContext, LifeEventHandlers, build_unchanged_link
 

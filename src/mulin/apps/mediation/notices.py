@@ -11,7 +11,7 @@ from mulin.apps.mediation.models import Case, Party
 from mulin.core.meetings import audience
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.personal_data import ERASED_NAME
-from mulin.core.notifications import bare_names, confidential, direct
+from mulin.core.notifications import bare_names, confidential, direct_recipients
 from mulin.core.notifications.actions import Addressee
 
 
@@ -22,7 +22,7 @@ def _identify_party(number: str, order: int) -> UUID:
 def address_parties(parties: QuerySet[Party]) -> list[Addressee]:
     """Return parties as addressees. A bare name stays one: as a guest she would be listed for every worker."""
     return [
-        direct.build_person_addressee(one.person)
+        direct_recipients.build_person_addressee(one.person)
         if one.person
         else bare_names.address_line(_identify_party(one.case.thread.number, one.order), one.case.place.path)
         for one in parties.exclude(person=None, name=ERASED_NAME).select_related(

@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.mediation import rules
 from mulin.apps.mediation.models import Note
 from mulin.apps.mediation.queries import CaseFile
-from mulin.core.language import is_english_active
+from mulin.core.i18n.language import is_english_active
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict
 from mulin.engines.typeset import Block, Column, Facts, Heading, Paragraph, Record, Signing, Table
 

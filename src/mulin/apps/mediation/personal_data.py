@@ -17,7 +17,7 @@ from mulin.core.meetings.personal_data import ERASED_NAME
 from mulin.core.people import merging, personal_data
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
-from mulin.core.records.sealed import redact_sealed_texts
+from mulin.core.records.sealed_texts import redact_sealed_texts
 from mulin.core.refusals import require
 
 RETENTION_REASON = _("正在办的调解和签了字的协议也是对方的凭据，要依法存档")

@@ -13,7 +13,7 @@ from mulin.apps.mediation.personal_data import anonymize_parties
 from mulin.core.gate import SYSTEM
 from mulin.core.places.queries import build_village_filter
 from mulin.core.records import retention
-from mulin.core.records.provisions import VILLAGES_EXEMPT
+from mulin.core.records.retention_laws import VILLAGES_EXEMPT
 
 
 def _list_expired_cases(now: datetime, days: int) -> QuerySet[Case]:

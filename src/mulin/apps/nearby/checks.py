@@ -5,11 +5,11 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 
-from mulin.apps.nearby.actions.acts import KIND
+from mulin.apps.nearby.actions.map_thread import KIND
 from mulin.apps.nearby.models import Study
-from mulin.apps.nearby.queries.proof import compute_proof_code
+from mulin.apps.nearby.queries.siting_proof import compute_proof_code
 from mulin.apps.nearby.queries.study import is_study_proof_valid
-from mulin.apps.nearby.rules.facts import build_facility_payload
+from mulin.apps.nearby.rules.facility_payload import build_facility_payload
 from mulin.apps.nearby.rules.siting import FOUND, ROOMS, SITING
 from mulin.core.places.models import Facility
 from mulin.core.records import checks

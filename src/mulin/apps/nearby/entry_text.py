@@ -7,7 +7,7 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.nearby.actions.acts import KIND
+from mulin.apps.nearby.actions.map_thread import KIND
 from mulin.apps.nearby.models import ReportedProblem
 from mulin.apps.nearby.rules.siting import ROOMS, SITING
 from mulin.core.places.models import EditKind

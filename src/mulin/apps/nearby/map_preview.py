@@ -12,10 +12,10 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.nearby import map_svg
 from mulin.apps.nearby.models import MapFile
-from mulin.apps.nearby.queries.clipping import list_known_points, measure_map_extent
-from mulin.apps.nearby.rules.drawing import LABEL_FONT_SIZE, Frame, Spot, place_street_labels
+from mulin.apps.nearby.queries.map_clipping import list_known_points, measure_map_extent
+from mulin.apps.nearby.rules.map_layout import LABEL_FONT_SIZE, Frame, Spot, place_street_labels
 from mulin.apps.nearby.rules.points import format_map_points
-from mulin.core.places import walking
+from mulin.core.places import walking_network
 from mulin.engines import reach
 from mulin.engines.reach.ways import metres_per_degree
 
@@ -52,7 +52,7 @@ def _draw_labels(labels: list[tuple[str, Spot]]) -> SafeString:
 
 def build_map_preview(row: MapFile) -> MapPreview:
     """Draw a map file's paths, waters and names, with a dot for everything already positioned."""
-    raw = walking.deserialize_walking_network(bytes(row.data))
+    raw = walking_network.deserialize_walking_network(bytes(row.data))
     west, south, east, north = measure_map_extent(raw)
     middle = (west + east) // 2, (south + north) // 2
     scale = np.array(metres_per_degree(np.array(middle[1] / 1e7))) / 1e7

@@ -14,8 +14,8 @@ from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 from numpy.typing import NDArray
 
-from mulin.apps.nearby.queries.gates import ProposedGate
-from mulin.apps.nearby.rules.drawing import (
+from mulin.apps.nearby.queries.wall_gates import ProposedGate
+from mulin.apps.nearby.rules.map_layout import (
     LABEL_FONT_SIZE,
     RADIUS,
     SIZE,
@@ -25,7 +25,7 @@ from mulin.apps.nearby.rules.drawing import (
     place_street_labels,
 )
 from mulin.apps.nearby.rules.points import format_map_points
-from mulin.core.places.walking import WalkingMap
+from mulin.core.places.walking_network import WalkingMap
 from mulin.engines import reach
 
 HOUSE_M = 9  # half the side of a house that is only known as a point

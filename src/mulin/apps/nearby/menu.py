@@ -2,7 +2,7 @@
 
 from django.utils.translation import pgettext_lazy
 
-from mulin.core.menu import MenuEntry, MenuGroup, register
+from mulin.core.web.menu import MenuEntry, MenuGroup, register
 
 register(
     MenuEntry("nearby:overview", pgettext_lazy("menu", "十分钟生活圈"), MenuGroup.RESIDENTS, 40, verbs=("map.edit",))

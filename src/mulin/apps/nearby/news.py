@@ -8,12 +8,19 @@ from django.db.models import Q
 from django.urls import reverse
 
 from mulin.apps.nearby.models import HomeService
-from mulin.apps.nearby.queries.standing import LISTED_AS_CLOSED
-from mulin.core import news
-from mulin.core.news import NEARBY, NewsPeriod, Story, choose_wording, format_chinese_count, format_chinese_date
+from mulin.apps.nearby.queries.coverage import LISTED_AS_CLOSED
 from mulin.core.places import opening_hours
 from mulin.core.places.models import Facility, StepFree
 from mulin.core.places.opening_hours_parser import parse_opening_hours
+from mulin.core.publications import news
+from mulin.core.publications.news import (
+    NEARBY,
+    NewsPeriod,
+    Story,
+    choose_wording,
+    format_chinese_count,
+    format_chinese_date,
+)
 from mulin.core.records.days import to_local_date
 
 MAX_LINES = 10

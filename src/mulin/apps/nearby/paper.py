@@ -10,11 +10,11 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.apps.nearby.models import HomeService
-from mulin.apps.nearby.queries.circle import NearestFacility
-from mulin.apps.nearby.queries.unmeasured import NeedFacilities
-from mulin.core.exports import NOBODY
-from mulin.core.language import is_english_active
-from mulin.core.pdf_response import render_pdf_response
+from mulin.apps.nearby.queries.facilities_by_need import NeedFacilities
+from mulin.apps.nearby.queries.walking_times import NearestFacility
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.exports.pdf_response import render_pdf_response
+from mulin.core.i18n.language import is_english_active
 from mulin.core.places.models import Place
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict, format_full_address
 from mulin.engines import typeset

@@ -4,30 +4,40 @@ from __future__ import annotations
 
 from django.urls import path
 
-from mulin.apps.nearby.desk import centre, coming, facilities, gaps, map_files, marks, positions, siting, standing
+from mulin.apps.nearby.desk import (
+    coverage_report,
+    facilities,
+    gaps,
+    home_services,
+    map_corrections,
+    map_files,
+    positions,
+    room_plans,
+    siting,
+)
 from mulin.apps.nearby.desk.facility import (
     delete_errand,
     delete_facility_photo,
     serve_facility_action,
     show_facility_record,
 )
-from mulin.apps.nearby.views import around, everyday, facility, study
+from mulin.apps.nearby.views import canteens_and_errands, facility, study, within_reach
 
 app_name = "nearby"
 urlpatterns = [
-    path("nearby/", around.choose_home_building, name="where"),
-    path("nearby/everyday/", everyday.show_errands_or_canteens, name="everyday"),
+    path("nearby/", within_reach.choose_home_building, name="where"),
+    path("nearby/everyday/", canteens_and_errands.show_errands_or_canteens, name="everyday"),
     path("nearby/at/<uuid:uuid>/", facility.show_public_facility, name="facility"),
     path("nearby/sites/<str:number>/", study.show_study_report, name="dossier"),
-    path("nearby/<uuid:uuid>/", around.show_nearby_facilities, name="building"),
-    path("nearby/<uuid:uuid>/sheet/", around.show_stairwell_sheet, name="sheet"),
-    path("nearby/<uuid:uuid>/sheet.pdf", around.download_stairwell_pdf, name="sheet_pdf"),
-    path("nearby/<uuid:uuid>/<slug:need>/", around.show_walking_route, name="way"),
+    path("nearby/<uuid:uuid>/", within_reach.show_nearby_facilities, name="building"),
+    path("nearby/<uuid:uuid>/sheet/", within_reach.show_stairwell_sheet, name="sheet"),
+    path("nearby/<uuid:uuid>/sheet.pdf", within_reach.download_stairwell_pdf, name="sheet_pdf"),
+    path("nearby/<uuid:uuid>/<slug:need>/", within_reach.show_walking_route, name="way"),
     path("desk/nearby/", gaps.show_coverage_overview, name="overview"),
-    path("desk/nearby/street/", standing.show_coverage_report, name="standing"),
+    path("desk/nearby/street/", coverage_report.show_coverage_report, name="standing"),
     path("desk/nearby/sites/", siting.list_siting_studies, name="studies"),
     path("desk/nearby/sites/new/", siting.start_siting_study, name="new_study"),
-    path("desk/nearby/sites/centre/", centre.start_room_plan, name="new_centre"),
+    path("desk/nearby/sites/centre/", room_plans.start_room_plan, name="new_centre"),
     path("desk/nearby/sites/<str:number>/", siting.show_study_record, name="study"),
     path("desk/nearby/sites/<str:number>/try/<int:site>/", siting.try_alternative_site, name="study_try"),
     path("desk/nearby/sites/<str:number>/again/", siting.rerun_study_with_constraint, name="study_again"),
@@ -53,9 +63,9 @@ urlpatterns = [
         "desk/nearby/facilities/<uuid:uuid>/photo/", serve_facility_action, {"name": "add_picture"}, name="add_picture"
     ),
     path("desk/nearby/facilities/<uuid:uuid>/photo/<uuid:picture>/", delete_facility_photo, name="drop_picture"),
-    path("desk/nearby/coming/", coming.list_staff_home_services, name="coming"),
-    path("desk/nearby/coming/<uuid:uuid>/end/", coming.confirm_home_service_end, name="end_coming"),
-    path("desk/nearby/marks/", marks.list_map_corrections, name="marks"),
-    path("desk/nearby/marks/new/<slug:kind>/", marks.start_map_correction, name="mark"),
-    path("desk/nearby/marks/<uuid:uuid>/end/", marks.confirm_map_correction_end, name="unmark"),
+    path("desk/nearby/coming/", home_services.list_staff_home_services, name="coming"),
+    path("desk/nearby/coming/<uuid:uuid>/end/", home_services.confirm_home_service_end, name="end_coming"),
+    path("desk/nearby/marks/", map_corrections.list_map_corrections, name="marks"),
+    path("desk/nearby/marks/new/<slug:kind>/", map_corrections.start_map_correction, name="mark"),
+    path("desk/nearby/marks/<uuid:uuid>/end/", map_corrections.confirm_map_correction_end, name="unmark"),
 ]

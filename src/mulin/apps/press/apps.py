@@ -13,20 +13,20 @@ class PressConfig(AppConfig):
     def ready(self) -> None:
         """Register the app's policies, checks, jobs and other hooks, and subscribe to events."""
         from mulin.apps.press import (  # noqa: PLC0415
+            branding,
             checks,
             entry_text,
-            face,
             group_posts,
             issue_checks,
             merging,
-            methods,
             news,
-            owed,
             personal_data,
             policies,
             search,
+            tasks,
+            working_methods,
         )
-        from mulin.apps.press.actions import issues, photos, taking_out  # noqa: PLC0415
+        from mulin.apps.press.actions import issues, photos, redaction  # noqa: PLC0415
         from mulin.core import events  # noqa: PLC0415
 
         policies.register_policies()
@@ -36,12 +36,12 @@ class PressConfig(AppConfig):
         search.register_search()
         entry_text.register_entry_text()
         checks.register_checks()
-        methods.register_methods()
-        face.register_branding()
+        working_methods.register_methods()
+        branding.register_branding()
         news.register_news()
-        owed.register_tasks()
+        tasks.register_tasks()
         issues.register_layout_job()
-        taking_out.register_reprint_job()
+        redaction.register_reprint_job()
         issue_checks.register_issue_checks()
         events.subscribe(events.ConsentWithdrawn, photos.on_consent_withdrawn)
-        events.subscribe(events.FileRemoved, taking_out.on_file_removed)
+        events.subscribe(events.FileRemoved, redaction.on_file_removed)

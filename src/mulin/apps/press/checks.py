@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from mulin.apps.press.models import Article, State
-from mulin.apps.press.rules import course
+from mulin.apps.press.rules import article_states
 from mulin.core.records import checks
 from mulin.core.records.checks import Finding
 from mulin.core.records.models import Entry
@@ -27,7 +27,7 @@ def _verify_articles() -> Iterator[int | Finding]:
             content[thread] = json.loads(payload)["content"]
     for article in Article.objects.select_related("thread").order_by("pk").iterator(chunk_size=500):
         try:
-            state = course.replay_article_events(verbs[article.thread_id])
+            state = article_states.replay_article_events(verbs[article.thread_id])
         except (Refusal, KeyError):
             state = ""
         if state != article.state:

@@ -9,8 +9,8 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.press.models import Article, Kind, State
 from mulin.apps.press.rules.blocks import Picture, list_text_lines
-from mulin.core import group_posts
-from mulin.core.group_posts import LONGEST_TEXT, GroupPost, shorten_text
+from mulin.core.publications import group_posts
+from mulin.core.publications.group_posts import LONGEST_TEXT, GroupPost, shorten_text
 from mulin.core.records.models import Thread
 
 STORY_LEAD = 80

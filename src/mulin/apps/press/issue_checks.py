@@ -6,7 +6,7 @@ import json
 from collections import defaultdict
 from collections.abc import Iterator
 
-from mulin.apps.press.actions.printing import KIND
+from mulin.apps.press.actions.issue_publishing import KIND
 from mulin.apps.press.models import Issue
 from mulin.core.records import checks
 from mulin.core.records.checks import Finding

@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from mulin.apps.press.models import Article, Kind
 from mulin.apps.press.queries.articles import list_published_articles
 from mulin.apps.press.rules.blocks import Block, Facts, Heading, LiveFigure, Paragraph, Picture, Points, Quote
-from mulin.core import news
-from mulin.core.news import DEEDS, NewsPeriod, Story, format_chinese_date
+from mulin.core.publications import news
+from mulin.core.publications.news import DEEDS, NewsPeriod, Story, format_chinese_date
 from mulin.core.records.figures import find_quotable_figure
 
 SECTIONS = {Kind.STORY: "大家写的", Kind.NOTICE: "告诉您", Kind.LETTER: "来信", Kind.PRAISE: "好人好事"}

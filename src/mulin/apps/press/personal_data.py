@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.press.actions.photos import remove_person_name, remove_person_photos
-from mulin.apps.press.actions.praising import take_down_praise_articles
+from mulin.apps.press.actions.praise import take_down_praise_articles
 from mulin.apps.press.models import Photo, Praise
 from mulin.core.gate import Viewer
 from mulin.core.people import personal_data

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from django.db.models import QuerySet
 
 from mulin.apps.press.models import Article, Sign
-from mulin.core.access.naming import get_public_actor_names
+from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.places.queries import get_community_title
 
 

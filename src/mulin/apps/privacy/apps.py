@@ -12,8 +12,8 @@ class PrivacyConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's retention rule, tasks and policy."""
-        from mulin.apps.privacy import owed, policies, retention  # noqa: PLC0415
+        from mulin.apps.privacy import policies, retention, tasks  # noqa: PLC0415
 
         retention.register_retention()
-        owed.register_tasks()
+        tasks.register_tasks()
         policies.register_policies()

@@ -17,13 +17,13 @@ from django.utils.translation import gettext_lazy, pgettext
 from mulin.apps.privacy import actions, paper, queries, rules
 from mulin.apps.privacy.forms import AuditFilingForm, ComplianceSheetForm, ControllerForm, SheetDecisionForm
 from mulin.apps.privacy.models import Sheet, SheetKind
-from mulin.apps.privacy.owed import filter_awaiting_revision, get_due_audit_year
 from mulin.apps.privacy.policies import SET_RULES_PERMISSION
+from mulin.apps.privacy.tasks import filter_awaiting_revision, get_due_audit_year
 from mulin.core import gate
-from mulin.core.access.naming import get_public_actor_names
-from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.access.actor_names import get_public_actor_names
+from mulin.core.exports.disclosure import NOBODY
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
     ActionSubject,

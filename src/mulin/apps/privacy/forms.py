@@ -12,7 +12,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.privacy.models import Controller, SheetKind
 from mulin.apps.privacy.queries import list_staff_with_permission
 from mulin.apps.privacy.rules import QUESTIONS
-from mulin.core.fields import DayField, TokenField, WholeNumberField
+from mulin.core.forms.fields import DayField, TokenField, WholeNumberField
 
 ControllerForm = forms.modelform_factory(
     Controller,

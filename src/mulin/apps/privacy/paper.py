@@ -9,9 +9,9 @@ from django.http import HttpResponse
 from django.utils.translation import gettext as _
 
 from mulin.apps.privacy.queries import DocumentSection, get_data_controller
-from mulin.core.exports import NOBODY
-from mulin.core.language import is_english_active
-from mulin.core.pdf_response import render_pdf_response
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.exports.pdf_response import render_pdf_response
+from mulin.core.i18n.language import is_english_active
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict
 from mulin.engines import typeset
 from mulin.engines.typeset import blocks

@@ -14,12 +14,12 @@ from django.utils.translation import gettext_noop
 from mulin.apps.privacy import rules
 from mulin.apps.privacy.models import Controller, Sheet, SheetKind
 from mulin.apps.privacy.purposes import PURPOSES
+from mulin.core.access.actor_names import get_actor_names_for_subject, get_public_actor_names
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Look, RoleGrant
-from mulin.core.access.naming import get_actor_names_for_subject, get_public_actor_names
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.people import personal_data
-from mulin.core.people.actions.rights import ANSWER_DAYS
+from mulin.core.people.actions.data_requests import ANSWER_DAYS
 from mulin.core.people.consent import CONSENT_AGE
 from mulin.core.people.mark_kinds import list_mark_kinds_at
 from mulin.core.people.models import Consent, Person, Purpose

@@ -8,7 +8,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.privacy import paper, queries, rules
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.web.pages import Request, declare_page_access
 
 
 @declare_page_access(everybody=True)

@@ -20,10 +20,10 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.records import idempotency
 from mulin.core.records.locking import lock_row_or_404
-from mulin.core.records.sealed import store_sealed_text
+from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.refusals import require
 
 

@@ -12,9 +12,9 @@ class ReportingConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's personal data, retention rule, task and policy."""
-        from mulin.apps.reporting import owed, personal_data, policies, retention  # noqa: PLC0415
+        from mulin.apps.reporting import personal_data, policies, retention, tasks  # noqa: PLC0415
 
         personal_data.register_personal_data()
         retention.register_retention()
-        owed.register_tasks()
+        tasks.register_tasks()
         policies.register_policies()

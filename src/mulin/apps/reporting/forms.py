@@ -10,7 +10,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.reporting.models import ReportKind
 from mulin.apps.reporting.rules import AUTHORITIES
-from mulin.core.fields import MomentField, TokenField
+from mulin.core.forms.fields import MomentField, TokenField
 from mulin.core.places.queries import list_communities
 
 

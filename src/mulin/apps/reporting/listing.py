@@ -11,10 +11,10 @@ from mulin.apps.reporting.models import Report, ReportKind
 from mulin.apps.reporting.policies import CARE_WORK_PERMISSION
 from mulin.apps.reporting.rules import PROVISIONS
 from mulin.core import gate
-from mulin.core.exports import NOBODY
+from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.list_filters import build_exact_place_filters
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Cell,
     ChoiceFilter,

@@ -6,8 +6,8 @@ from django.db.models import Exists, OuterRef, Q, QuerySet
 
 from mulin.apps.reporting.models import Report
 from mulin.core import gate
+from mulin.core.access.actor_names import parse_ref_uuids
 from mulin.core.access.models import RoleGrant
-from mulin.core.access.naming import parse_ref_uuids
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place

@@ -10,7 +10,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.reporting.models import Report
 from mulin.core.records import retention
-from mulin.core.records.sealed import erase_sealed_text
+from mulin.core.records.sealed_texts import erase_sealed_text
 
 THIRTY_YEARS = 10_958
 

@@ -20,10 +20,10 @@ from mulin.apps.reporting.policies import CARE_WORK_PERMISSION
 from mulin.apps.reporting.rules import PROVISIONS
 from mulin.core import gate
 from mulin.core.access.actions import log_access
-from mulin.core.access.naming import get_actor_names_for_subject
+from mulin.core.access.actor_names import get_actor_names_for_subject
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.submit import get_form_status_code, refusal_as_form_error
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 from mulin.core.workbench import Action, ActionSubject, Link, Record, TimelineItem, serve_action, serve_record
 
 ROWS = 25

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 from PIL import Image, ImageDraw, ImageFont
 
-from mulin.core.bars import WIDTH, compute_bar_widths
+from mulin.core.web.bar_charts import WIDTH, compute_bar_widths
 from mulin.engines.typeset import FontBook
 
 WIDE, ROW, LETTER, GAP = 1840, 76, 48, 24  # pixels: 156 mm at 300 an inch, letters of 12 point

@@ -8,8 +8,8 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.reports.actions.brief import BriefText
 from mulin.apps.reports.rules.brief import LONGEST_ANSWER, LONGEST_ASK
 from mulin.apps.reports.rules.month import LONGEST_NOTE
-from mulin.core.fields import DayField, TokenForm
-from mulin.core.places.choosing import PlaceChoicesMixin
+from mulin.core.forms.fields import DayField, TokenForm
+from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
 
 

@@ -15,9 +15,9 @@ from mulin.apps.reports.models import Brief
 from mulin.apps.reports.queries.brief import Attempt, BriefEvidence, TimelineEvent
 from mulin.apps.reports.queries.brief_sentences import build_brief_sentences
 from mulin.apps.voice.rules.state import RoundResult
-from mulin.core.exports import NOBODY
-from mulin.core.language import format_short_date, is_english_active
-from mulin.core.pdf_response import render_pdf_response
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.exports.pdf_response import render_pdf_response
+from mulin.core.i18n.language import format_short_date, is_english_active
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict
 from mulin.core.records.days import to_local_date
 from mulin.engines import typeset

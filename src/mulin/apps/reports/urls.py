@@ -3,7 +3,7 @@
 from django.urls import path
 
 from mulin.apps.reports import views
-from mulin.apps.reports.desk import brief, brief_matters, figure_rows, month, office, street_map, topics
+from mulin.apps.reports.desk import brief, brief_matters, figure_rows, month, overview, street_map, topics
 
 app_name = "reports"
 urlpatterns = [
@@ -17,12 +17,12 @@ urlpatterns = [
     path("desk/briefs/<str:number>/do/<slug:what>/", brief.serve_legacy_brief_action, name="brief_do"),
     path("desk/topics/", topics.list_hot_topics, name="topics"),
     path("desk/topics/<uuid:name>/", topics.list_topic_voices, name="topic"),
-    path("office/", office.show_office_overview, name="office"),
+    path("office/", overview.show_office_overview, name="office"),
     path("office/list/", figure_rows.redirect_to_matter_list, name="office_list"),
-    path("office/community/", office.show_community_overview, name="community"),
+    path("office/community/", overview.show_community_overview, name="community"),
     path("office/rows/<slug:what>/", figure_rows.list_figure_rows, name="figure_rows"),
-    path("office/office.csv", office.download_office_figures, {"form": "csv"}, name="office_csv"),
-    path("office/office.json", office.download_office_figures, {"form": "json"}, name="office_json"),
+    path("office/office.csv", overview.download_office_figures, {"form": "csv"}, name="office_csv"),
+    path("office/office.json", overview.download_office_figures, {"form": "json"}, name="office_json"),
     path("office/map/", street_map.show_street_map, name="street_map"),
     path("office/month/", month.redirect_to_current_month, name="month_now"),
     path("office/month/<str:text>/", month.show_month_report, name="month"),

@@ -22,14 +22,14 @@ from mulin.apps.reports.queries.brief_sentences import build_brief_sentences
 from mulin.apps.voice.models import Commitment, Matter, Round, Voice
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.rates import PARTS
-from mulin.apps.voice.queries.step import get_public_status
+from mulin.apps.voice.queries.status_labels import get_public_status
 from mulin.apps.voice.rules.rates import RateKind
 from mulin.apps.voice.views.rates import format_month_name, parse_month_parameter
 from mulin.core import gate
-from mulin.core.bars import render_bar_list
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.queries import clean_public_place_path, list_communities
 from mulin.core.records.days import to_local_date
+from mulin.core.web.bar_charts import render_bar_list
+from mulin.core.web.pages import Request, declare_page_access
 
 ROWS = 30
 NAMES: dict[str, str | Promise] = {

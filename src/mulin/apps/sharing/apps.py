@@ -12,12 +12,12 @@ class SharingConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's policies, personal data, tasks, checks, room bookings and event handlers."""
-        from mulin.apps.sharing import arrangements, checks, dealings, entry_text, news, owed, personal_data, policies  # noqa: PLC0415
-        from mulin.apps.sharing.actions import clocks, date_notices, lapsing, reminding  # noqa: PLC0415
+        from mulin.apps.sharing import arrangements, checks, entry_text, history, news, personal_data, policies, tasks  # noqa: PLC0415
+        from mulin.apps.sharing.actions import date_notices, reminders, request_expiry, response_deadlines  # noqa: PLC0415
         from mulin.apps.sharing.queries import catalogue, loans  # noqa: PLC0415
         from mulin.core import events  # noqa: PLC0415
         from mulin.core.notifications import appointments  # noqa: PLC0415
-        from mulin.core.people import taking_part  # noqa: PLC0415
+        from mulin.core.people import participation  # noqa: PLC0415
         from mulin.core.places import bookings  # noqa: PLC0415
 
         policies.register_policies()
@@ -25,14 +25,14 @@ class SharingConfig(AppConfig):
         checks.register_checks()
         entry_text.register_entry_text()
         news.register_news()
-        owed.register_tasks()
+        tasks.register_tasks()
         catalogue.register_search()
-        dealings.register_history()
+        history.register_history()
         arrangements.register_loan_watch()
-        clocks.register_deadline_notifications()
-        reminding.register_loan_reminders()
+        response_deadlines.register_deadline_notifications()
+        reminders.register_loan_reminders()
         bookings.register("sharing", loans.list_room_loan_bookings)
-        taking_part.register("sharing", loans.list_borrower_ids)
-        events.subscribe(events.PersonLeft, lapsing.on_person_left)
-        events.subscribe(events.PersonStayed, lapsing.on_person_stayed)
+        participation.register("sharing", loans.list_borrower_ids)
+        events.subscribe(events.PersonLeft, request_expiry.on_person_left)
+        events.subscribe(events.PersonStayed, request_expiry.on_person_stayed)
         appointments.register(date_notices.STYLE)

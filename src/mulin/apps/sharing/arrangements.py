@@ -14,19 +14,19 @@ from django.urls import reverse
 from django.utils.text import format_lazy
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.sharing.actions.waiting import WATCH
+from mulin.apps.sharing.actions.waiting_list import WATCH
 from mulin.apps.sharing.models import OPEN_STATES, WAITING_STATES, Copy, Item, ItemKind, Loan, Station
 from mulin.apps.sharing.queries.stations import LEND_PERMISSION
-from mulin.apps.sharing.rules.terms import count_spare_copies, get_blocked_span, get_requested_span
+from mulin.apps.sharing.rules.lending_terms import count_spare_copies, get_blocked_span, get_requested_span
 from mulin.core.groups.models import Group, GroupKind, Office
-from mulin.core.news import format_chinese_date
-from mulin.core.notifications import watching
+from mulin.core.notifications import arrangement_checks
+from mulin.core.notifications.arrangement_checks import Arrangement, Cause, Obstacle
 from mulin.core.notifications.kinds import MessageWording
-from mulin.core.notifications.short_forms import ShortMessage
-from mulin.core.notifications.watching import Arrangement, Cause, Obstacle
+from mulin.core.notifications.template_fields import ShortMessage
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
 from mulin.core.places.open_days import HoursHistory, OpenDays, is_permanently_closed
+from mulin.core.publications.news import format_chinese_date
 from mulin.core.records.days import end_of_day, to_local_date
 
 State = Loan.State
@@ -235,7 +235,7 @@ def _list_reservation_arrangements(
                 and room
                 and history.is_now_outside_hours(room, *get_requested_span(loan), arranged_at=loan.asked_at)
             ):
-                obstacle = watching.build_opening_hours_obstacle(title, room.name)
+                obstacle = arrangement_checks.build_opening_hours_obstacle(title, room.name)
             if loan.series not in requests or (obstacle and not requests[loan.series][1]):
                 requests[loan.series] = loan, obstacle
     for loan, obstacle in requests.values():
@@ -261,4 +261,6 @@ def list_loan_arrangements(now: datetime) -> Iterator[Arrangement]:
 
 def register_loan_watch() -> None:
     """Register the watch that detects obstacles to loans and reservations."""
-    watching.register(watching.ArrangementWatch(WATCH, _("处理受影响的借用"), LEND_PERMISSION, list_loan_arrangements))
+    arrangement_checks.register(
+        arrangement_checks.ArrangementWatch(WATCH, _("处理受影响的借用"), LEND_PERMISSION, list_loan_arrangements)
+    )

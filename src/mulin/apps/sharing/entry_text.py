@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.sharing.actions.setup import KIND
+from mulin.apps.sharing.actions.stations import KIND
 from mulin.core.groups.queries import NAMES
 from mulin.core.places.queries import FACILITY_NAMES
 from mulin.core.records import entry_text

@@ -11,12 +11,12 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.sharing.actions import boxes
 from mulin.apps.sharing.actions.cataloguing import MOST_COPIES, ItemDetails
-from mulin.apps.sharing.actions.reserving import MOST_WEEKS, RequestedPeriod
+from mulin.apps.sharing.actions.reservations import MOST_WEEKS, RequestedPeriod
 from mulin.apps.sharing.models import Copy, Item, ItemKind
 from mulin.apps.sharing.queries import scanning
-from mulin.apps.sharing.rules import classes, codes
-from mulin.core.fields import ClockField, DayField, TokenField, WholeNumberField, refusal_as_validation_error
-from mulin.core.places.normal import collapse_whitespace
+from mulin.apps.sharing.rules import call_numbers, codes
+from mulin.core.forms.fields import ClockField, DayField, TokenField, WholeNumberField, refusal_as_validation_error
+from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.records.attachments import BYTES
 
 MOST_SCANS, CHOOSE = 300, _("请选一个")
@@ -122,7 +122,7 @@ class ItemForm(QuerysetChoiceForm):
     publisher = ParsedTextField(_("出版社"), 120)
     year = ParsedTextField(_("出版年"), 20, codes.parse_publication_year)
     call_number = ParsedTextField(
-        _("分类或索书号"), 60, classes.parse_call_number, widget=forms.TextInput(attrs={"list": "classes"})
+        _("分类或索书号"), 60, call_numbers.parse_call_number, widget=forms.TextInput(attrs={"list": "classes"})
     )
     isbn = ParsedTextField(_("书号（ISBN）"), 40, codes.require_valid_isbn)
     about = ParsedTextField(_("说明"), 300, help_text=_("大家都看得到：多大、怎么用、要注意什么"))

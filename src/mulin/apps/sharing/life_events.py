@@ -1,6 +1,6 @@
 """Effects of departures and merges on loans.
 
-`actions/lapsing.py` cancels a departed person's requests and, after a mistake, reopens them in their
+`actions/request_expiry.py` cancels a departed person's requests and, after a mistake, reopens them in their
 old order. This module restores what had already been promised: a held copy or an approved date.
 """
 
@@ -14,14 +14,14 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.apps.sharing.actions import notices
-from mulin.apps.sharing.actions.reserving import format_borrower_vacancy_key, list_unavailable_requests
-from mulin.apps.sharing.actions.waiting import assign_free_copies, lock_item
+from mulin.apps.sharing.actions.reservations import format_borrower_vacancy_key, list_unavailable_requests
+from mulin.apps.sharing.actions.waiting_list import assign_free_copies, lock_item
 from mulin.apps.sharing.models import OPEN_STATES, WAITING_STATES, Copy, ItemKind, Loan
 from mulin.apps.sharing.queries import loans
-from mulin.apps.sharing.rules.terms import QUEUE_PERIOD
+from mulin.apps.sharing.rules.lending_terms import QUEUE_PERIOD
 from mulin.core.groups.queries import list_office_holders
-from mulin.core.language import format_short_date
-from mulin.core.notifications import hearing
+from mulin.core.i18n.language import format_short_date
+from mulin.core.notifications import delivery_records
 from mulin.core.people import life_events
 from mulin.core.people.life_events import (
     DepartureContext,
@@ -118,7 +118,7 @@ def _restore_queue_position(work: DepartureUndoContext, loan: Loan, *, was_ready
     )
     if behind and not still_free:
         heard = (
-            hearing.list_delivered_notifications([notices.format_loan_reference(behind)])
+            delivery_records.list_delivered_notifications([notices.format_loan_reference(behind)])
             .filter(at__gte=work.since)
             .exists()
         )

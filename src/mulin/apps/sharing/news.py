@@ -8,9 +8,9 @@ from datetime import date
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.sharing.queries import catalogue, fairness
-from mulin.core import news
-from mulin.core.news import NEARBY, NewsPeriod, Story, format_chinese_count
+from mulin.apps.sharing.queries import catalogue, yearly_totals
+from mulin.core.publications import news
+from mulin.core.publications.news import NEARBY, NewsPeriod, Story, format_chinese_count
 from mulin.core.records import figures
 
 TITLES_NAMED = 6
@@ -33,8 +33,8 @@ def list_new_book_stories(span: NewsPeriod) -> Iterator[Story]:
 
 
 def _count_publishable_loans(place: str, since: date, until: date) -> int | None:
-    return fairness.suppress_small_count(
-        fairness.list_loans_in_period(since, until).filter(from_path__startswith=place).count()
+    return yearly_totals.suppress_small_count(
+        yearly_totals.list_loans_in_period(since, until).filter(from_path__startswith=place).count()
     )
 
 

@@ -11,13 +11,13 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.sharing.models import OPEN_STATES, Box, Copy, Loan, Station, Stocktake
-from mulin.apps.sharing.queries import catalogue, loans, stations, stock
-from mulin.apps.sharing.rules.terms import get_requested_span
+from mulin.apps.sharing.queries import catalogue, loans, stations, stocktaking
+from mulin.apps.sharing.rules.lending_terms import get_requested_span
 from mulin.core import gate
-from mulin.core.exports import NOBODY, Disclosure
+from mulin.core.exports.disclosure import NOBODY, Disclosure
+from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.gate import Viewer
-from mulin.core.language import format_short_date, is_english_active
-from mulin.core.pdf_response import render_pdf_response
+from mulin.core.i18n.language import format_short_date, is_english_active
 from mulin.core.people.models import Person
 from mulin.core.places import opening_hours
 from mulin.core.places.opening_hours_parser import parse_opening_hours as hours_of
@@ -167,7 +167,7 @@ def render_missing_copies(stocktake: Stocktake, now: datetime) -> HttpResponse:
     """Render the PDF of the copies that a stocktake has not yet found, in shelf order."""
     rows = [
         (one.item.call_number, one.item.title, one.barcode, "")
-        for one in stock.list_missing_copies(stocktake)[:MOST_ROWS]
+        for one in stocktaking.list_missing_copies(stocktake)[:MOST_ROWS]
     ]
     require(rows, _("都找到了。"))
     columns = [Column(_("索书号"), 3), Column(_("名称"), 7), Column(_("条码"), 3), Column(_("找到了"), 2)]

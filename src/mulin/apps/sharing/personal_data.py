@@ -9,8 +9,8 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.sharing.actions import notices, reminding
-from mulin.apps.sharing.actions.waiting import assign_free_copies, close_loan, lock_item
+from mulin.apps.sharing.actions import notices, reminders
+from mulin.apps.sharing.actions.waiting_list import assign_free_copies, close_loan, lock_item
 from mulin.apps.sharing.life_events import (
     assign_copies_after_merge,
     drop_merged_duplicate_requests,
@@ -18,7 +18,7 @@ from mulin.apps.sharing.life_events import (
 )
 from mulin.apps.sharing.models import LENT_STATES, OPEN_STATES, WAITING_STATES, Loan, Turn
 from mulin.core.gate import Viewer
-from mulin.core.notifications import personal, watching
+from mulin.core.notifications import arrangement_checks, private_notices
 from mulin.core.people import merging, personal_data
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
@@ -50,7 +50,7 @@ def _erase_personal_data(person: Person, _by: Viewer, now: datetime) -> ErasureR
         item = lock_item(loan.item_id)
         close_loan(loan, Loan.State.DROPPED, now)
         assign_free_copies(item, now)
-    personal.delete_notifications_about([notices.format_loan_reference(loan) for loan in hers])
+    private_notices.delete_notifications_about([notices.format_loan_reference(loan) for loan in hers])
     return ErasureResult(hers.update(**ANONYMIZED_FIELDS) + Turn.objects.filter(person=person).delete()[0])
 
 
@@ -71,13 +71,13 @@ def _anonymize_loans(rows: Sequence[Loan], now: datetime) -> int:
     running = set(named.values_list("series", flat=True))
     # The dates of a request share their messages, so these go only with the last date that names the borrower.
     ended = [loan for loan in rows if loan.series not in running]
-    personal.delete_notifications_about(
+    private_notices.delete_notifications_about(
         [
             *map(notices.format_loan_reference, ended),
-            *(watching.format_setback_reference(str(loan.series)) for loan in ended),
+            *(arrangement_checks.format_setback_reference(str(loan.series)) for loan in ended),
         ]
     )
-    reminding.delete_loan_reminders(rows)
+    reminders.delete_loan_reminders(rows)
     return gone
 
 

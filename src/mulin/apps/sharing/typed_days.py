@@ -10,7 +10,7 @@ from django.db.models import Q
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.sharing.actions import reminding
+from mulin.apps.sharing.actions import reminders
 from mulin.apps.sharing.actions.lending import compute_due_date
 from mulin.apps.sharing.models import LENT_STATES, Loan
 from mulin.apps.sharing.queries.stations import get_lending_terms, is_station_keeper
@@ -43,7 +43,7 @@ def _apply_date_correction(loan: Loan, was: Mapping[str, Any], writer: RegisterW
         if loan.item.is_book and not loan.renewals:  # the days of other things were agreed, and a renewal counts anew
             last = get_lending_terms(loan.item, loan.station, to_local_date(out)).compute_last_day(to_local_date(out))
             if (due := compute_due_date(loan.station, last, out)) != loan.due_on:
-                reminding.withdraw_loan_reminder(loan, writer.now)
+                reminders.withdraw_loan_reminder(loan, writer.now)
                 loan.due_on, loan.reminder = due, Loan.Reminder.NONE
     loan.save()
 

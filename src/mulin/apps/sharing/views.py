@@ -15,25 +15,25 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.sharing import paper
-from mulin.apps.sharing.actions import reserving, waiting
+from mulin.apps.sharing.actions import reservations, waiting_list
 from mulin.apps.sharing.forms import LoanRequestForm
 from mulin.apps.sharing.models import HOLDING_STATES, OPEN_STATES, Item, ItemKind, Loan, Station
 from mulin.apps.sharing.queries import catalogue as listed
-from mulin.apps.sharing.queries import fairness, loans, scanning, stations
-from mulin.apps.sharing.rules.classes import CLASSES
-from mulin.apps.sharing.rules.terms import get_requested_span
+from mulin.apps.sharing.queries import loans, scanning, stations, yearly_totals
+from mulin.apps.sharing.rules.call_numbers import CLASSES
+from mulin.apps.sharing.rules.lending_terms import get_requested_span
 from mulin.core import gate
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.queries import list_groups_managed_by
-from mulin.core.language import format_short_date
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.i18n.language import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.places import bookings, opening_hours
 from mulin.core.places.opening_hours_parser import parse_opening_hours as hours_of
 from mulin.core.places.queries import get_community_title
 from mulin.core.records import retention
 from mulin.core.records.days import to_local_date
-from mulin.core.submit import get_form_status_code, refusal_as_form_error
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 
 ROWS, MOST_FOUND, BOOKINGS_SHOWN_AHEAD = 20, 200, timedelta(days=62)
 State = Loan.State
@@ -98,7 +98,9 @@ def _build_request_form(
 
 def _submit_book_request(request: Request, item: Item, person: Person, data: dict[str, Any], now: datetime) -> None:
     station, viewer = data["station"], request.viewer
-    loan = waiting.request_book(item=item, person=person, station=station, to_door=data["to_door"], by=viewer, now=now)
+    loan = waiting_list.request_book(
+        item=item, person=person, station=station, to_door=data["to_door"], by=viewer, now=now
+    )
     facts = {"name": person.name, "station": loan.station, "day": format_short_date(loan.due_on)}
     if loan.state == State.ASKED:
         said = _("%(name)s排在第 %(place)s 位。书还回来就留着，社区会告诉一声。")
@@ -113,7 +115,7 @@ def _submit_book_request(request: Request, item: Item, person: Person, data: dic
 def _submit_reservation(request: Request, item: Item, person: Person, form: LoanRequestForm, now: datetime) -> bool:
     """Reserve a thing or room and report the result; return whether any requested date was available."""
     said = {name: form.cleaned_data[name] for name in ("group", "words", "key", "anyway") if name in form.fields}
-    rows = reserving.reserve_item(item=item, person=person, wish=form.wish(), by=request.viewer, now=now, **said)
+    rows = reservations.reserve_item(item=item, person=person, wish=form.wish(), by=request.viewer, now=now, **said)
     missed = [loan for loan in rows if loan.state == State.MISSED]
     days = _("、").join(format_short_date(to_local_date(get_requested_span(loan)[0])) for loan in missed)
     told = " ".join([_("%(days)s已经有人用，没有约上。") % {"days": days}, *(loan.answer for loan in missed[:3])])
@@ -206,8 +208,8 @@ def show_lending_totals(request: Request) -> HttpResponse:
     context = {
         "year": year,
         "this": this,
-        "sums": fairness.compute_annual_lending_totals(year),
-        "least": fairness.MIN_PUBLISHED_COUNT,
+        "sums": yearly_totals.compute_annual_lending_totals(year),
+        "least": yearly_totals.MIN_PUBLISHED_COUNT,
     }
     context["ways"] = (_("城里借给村里"), _("村里借给城里"))
     context["heads"] = (_("自己借自己的"), _("借给别处"), _("从别处借"), _("想借没借到"))

@@ -12,11 +12,11 @@ class SheetsConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the policies, personal data, merging, retention, tasks and the link on a resident's record."""
-        from mulin.apps.sheets import merging, owed, personal_data, policies, profile, retention  # noqa: PLC0415
+        from mulin.apps.sheets import merging, personal_data, policies, profile, retention, tasks  # noqa: PLC0415
 
         policies.register_policies()
         personal_data.register_personal_data()
         merging.register_merging()
         retention.register_retention()
-        owed.register_tasks()
+        tasks.register_tasks()
         profile.register_profile()

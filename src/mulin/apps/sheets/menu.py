@@ -2,6 +2,6 @@
 
 from django.utils.translation import pgettext_lazy
 
-from mulin.core.menu import MenuEntry, MenuGroup, register
+from mulin.core.web.menu import MenuEntry, MenuGroup, register
 
 register(MenuEntry("sheets:forms", pgettext_lazy("menu", "填表"), MenuGroup.RESIDENTS, 15, tasks=("sheets.",)))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from django.db.models import Q, QuerySet
 
 from mulin.apps.sheets.models import Answer, Collection, Fill, RememberedForm
-from mulin.apps.sheets.queries.opening import FILL_PERMISSION
+from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION
 from mulin.core import gate
 from mulin.core.gate import Viewer
 

@@ -7,7 +7,7 @@ from datetime import datetime
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
-from mulin.apps.sheets.queries.opening import FILL_PERMISSION
+from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION
 from mulin.core.gate import Viewer
 from mulin.core.people import profile
 from mulin.core.people.models import Person

@@ -13,12 +13,12 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.surveys.actions.answers import MOST_ADULTS, FilledForm
 from mulin.apps.surveys.forms import describe_question_conditions
 from mulin.apps.surveys.models import CountingUnit, Survey, SurveyAnswer
-from mulin.apps.surveys.rules import agreeing
+from mulin.apps.surveys.rules import agreement
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.questions import Question
 from mulin.apps.voice.forms.fields import NameField, WordsField
-from mulin.core.fields import TokenForm
-from mulin.core.submit import refusal_as_form_error
+from mulin.core.forms.fields import TokenForm
+from mulin.core.web.submit import refusal_as_form_error
 
 MAX_RANKS_SHOWN = 5  # places one is asked for on a screen, however many options there are
 
@@ -97,7 +97,7 @@ def _build_question_fields(asked: Question, before: Sequence[Question], *, typed
                 label=f"{number}.{place} {text}",
                 help_text=asked.label if place == 1 else "",
                 required=False,
-                choices=list(enumerate(agreeing.list_agreement_labels(), 1)),
+                choices=list(enumerate(agreement.list_agreement_labels(), 1)),
                 widget=forms.RadioSelect,
             )
             for place, text in enumerate(asked.options, 1)

@@ -13,9 +13,15 @@ from mulin.apps.surveys.models import Invitation, Survey
 from mulin.apps.surveys.queries import surveys as asking
 from mulin.apps.surveys.rules import yearly
 from mulin.apps.surveys.rules.results import CountedAnswer
-from mulin.core.measured import LANDLESS, NEWCOMERS
-from mulin.core.records import definitions
-from mulin.core.records.definitions import Aggregation, IndicatorDefinition, IndicatorLink, MonthRange, Observation
+from mulin.core.indicators.queries import LANDLESS, NEWCOMERS
+from mulin.core.records import indicator_definitions
+from mulin.core.records.indicator_definitions import (
+    Aggregation,
+    IndicatorDefinition,
+    IndicatorLink,
+    MonthRange,
+    Observation,
+)
 
 HOUR, BURST = timedelta(hours=1), 30  # so many forms in an hour, of one worker or else of one community, are marked
 SENTENCES = {
@@ -89,7 +95,7 @@ def _list_unreached_cases(span: MonthRange) -> Iterator[Observation]:
 def register_distances() -> None:
     """Register the four yearly survey indicators, and the share of sampled households never reached."""
     for heading, (title, sentence) in SENTENCES.items():
-        definitions.register(
+        indicator_definitions.register(
             IndicatorDefinition(
                 key=heading,
                 heading=heading,
@@ -115,13 +121,13 @@ def register_distances() -> None:
                 ),
             )
         )
-    definitions.register(
+    indicator_definitions.register(
         IndicatorDefinition(
             key="not-asked",
             heading="happiness",
             title=_("抽到了、没有问到的人家"),
             sentence=_("一年一问抽到的人家，每 100 户有 %(n)s 户没有问到。"),
-            of=definitions.DOORS,
+            of=indicator_definitions.DOORS,
             nobody=_("没有抽到的人家。"),
             how=_("没有上过门的、几次都不在家的，都算没有问到；没人住的不算。只挑好说话的人家问，这个数就会变大。"),
             count=_list_unreached_cases,

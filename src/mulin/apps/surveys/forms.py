@@ -12,12 +12,12 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.surveys.models import CountingUnit
+from mulin.apps.surveys.rules import budget_results
 from mulin.apps.surveys.rules import questions as rules
-from mulin.apps.surveys.rules import spending
 from mulin.apps.surveys.rules.questions import Question
-from mulin.core import costs
-from mulin.core.fields import DayField, IntegerInput, TokenForm, WholeNumberField
-from mulin.core.places.choosing import PlaceChoicesMixin
+from mulin.core.forms.fields import DayField, IntegerInput, TokenForm, WholeNumberField
+from mulin.core.parsing import amounts
+from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
 from mulin.core.refusals import require
 
@@ -146,7 +146,7 @@ class QuestionForm(forms.Form):
         data = self.cleaned_data
         options = tuple(line.strip() for line in data["options"].splitlines() if line.strip())
         if data["kind"] == rules.AGREE:  # statements are pasted from a numbered list, and the form numbers them again
-            options = tuple(costs.strip_line_numbers(options))
+            options = tuple(amounts.strip_line_numbers(options))
         chosen = data["kind"] in {rules.ONE, rules.MANY, rules.RANK, rules.AGREE}
         earlier = self.before.get(data["when"])
         among = (
@@ -174,8 +174,8 @@ class QuestionForm(forms.Form):
         require(data["money"], gettext("请写一共有多少。"))
         total, areas = AREA.subn("", data["money"])
         unit = SQUARE_METRES if areas else ""
-        money = costs.parse_amount(total, unit)
-        listed = costs.parse_costed_options(AREA.sub("", data["options"]) if areas else data["options"], money, unit)
+        money = amounts.parse_amount(total, unit)
+        listed = amounts.parse_costed_options(AREA.sub("", data["options"]) if areas else data["options"], money, unit)
         names, prices = zip(*listed, strict=True)
         return replace(asked, options=names, costs=prices, money=money, unit=unit, rule=data["rule"])
 
@@ -208,7 +208,7 @@ def describe_question_conditions(asked: Question, before: Sequence[Question]) ->
     if asked.kind in rules.MULTI_SELECT_KINDS and asked.most:
         parts.append(gettext("最多选 %(n)s 个") % {"n": asked.most})
     if asked.kind == rules.BUDGET:
-        parts.append(spending.describe_budget_rule(asked))
+        parts.append(budget_results.describe_budget_rule(asked))
     return parts
 
 

@@ -12,14 +12,14 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.surveys.models import CountingUnit, Invitation, Survey
 from mulin.apps.surveys.queries import results
-from mulin.apps.surveys.queries.frame import build_household_disclosure
+from mulin.apps.surveys.queries.sampling_frame import build_household_disclosure
 from mulin.apps.surveys.queries.surveys import get_invitation_code, list_survey_questions
-from mulin.apps.surveys.rules import agreeing, spending
+from mulin.apps.surveys.rules import agreement, budget_results
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.questions import Question
-from mulin.core.exports import NOBODY
-from mulin.core.language import is_english_active
-from mulin.core.pdf_response import render_pdf_response
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.exports.pdf_response import render_pdf_response
+from mulin.core.i18n.language import is_english_active
 from mulin.core.places.models import Place
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict, get_community_path, list_communities
 from mulin.engines import typeset
@@ -56,7 +56,7 @@ def _build_paper_field(
 
 
 def _build_statement_fields(asked: Question, number: int) -> list[typeset.Blank | typeset.Choice]:
-    answers = _add_circled_numbers(agreeing.list_agreement_labels())
+    answers = _add_circled_numbers(agreement.list_agreement_labels())
     return [typeset.Choice(f"{number}.{place} {text}", answers) for place, text in enumerate(asked.options, 1)]
 
 
@@ -93,7 +93,7 @@ def _build_intro_paragraphs(survey: Survey) -> list[str]:
     )
     about = [
         _("第 %(n)s 题：%(text)s")
-        % {"n": n, "text": spending.describe_budget_rule(one) if one.kind == rules.BUDGET else one.label}
+        % {"n": n, "text": budget_results.describe_budget_rule(one) if one.kind == rules.BUDGET else one.label}
         for n, one in enumerate(list_survey_questions(survey), 1)
         if one.kind in {rules.BUDGET, rules.AGREE}
     ]

@@ -3,7 +3,7 @@
 from django.urls import path
 
 from mulin.apps.surveys import views
-from mulin.apps.surveys.desk import comments, doors, sample, stack, surveys
+from mulin.apps.surveys.desk import comments, fieldwork, paper_entry, sample, surveys
 
 app_name = "surveys"
 urlpatterns = [
@@ -14,8 +14,8 @@ urlpatterns = [
     path("survey/<str:number>/results.pdf", views.download_results_poster, name="notice"),
     path("desk/survey/<str:number>/change/", surveys.edit_survey, name="change"),
     path("desk/survey/<str:number>/sample/", sample.show_survey_sample, name="sample"),
-    path("desk/survey/<str:number>/doors/", doors.list_sampled_households, name="doors"),
-    path("desk/survey/<str:number>/forms/", doors.print_survey_forms, name="forms"),
+    path("desk/survey/<str:number>/doors/", fieldwork.list_sampled_households, name="doors"),
+    path("desk/survey/<str:number>/forms/", fieldwork.print_survey_forms, name="forms"),
     path("desk/survey/<str:number>/words/", comments.list_survey_comments, name="words"),
     path("desk/survey/<str:number>/answers.csv", sample.download_results_csv, name="csv"),
     path("desk/survey/<str:number>/codebook.md", sample.download_results_codebook, name="codebook"),
@@ -23,6 +23,6 @@ urlpatterns = [
     path("desk/survey/<str:number>/", surveys.show_survey_record, name="desk"),
     path("desk/survey/<str:number>/preview/", surveys.preview_survey_results, name="preview"),
     path("desk/survey/<str:number>/do/<slug:what>/", surveys.serve_survey_action, name="do"),
-    path("desk/survey/<str:number>/stack/", stack.start_paper_stack, name="new_stack"),
-    path("desk/survey/<str:number>/stack/<uuid:stack>/", stack.enter_paper_questionnaires, name="stack"),
+    path("desk/survey/<str:number>/stack/", paper_entry.start_paper_stack, name="new_stack"),
+    path("desk/survey/<str:number>/stack/<uuid:stack>/", paper_entry.enter_paper_questionnaires, name="stack"),
 ]

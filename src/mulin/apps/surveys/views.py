@@ -18,17 +18,17 @@ from mulin.apps.surveys.models import Survey, SurveyAnswer
 from mulin.apps.surveys.paper import render_results_poster
 from mulin.apps.surveys.queries import results as survey_shown
 from mulin.apps.surveys.queries import surveys as asking
-from mulin.apps.surveys.rules import spending
+from mulin.apps.surveys.rules import budget_results
 from mulin.apps.surveys.rules.questions import BUDGET
-from mulin.apps.voice.views.remembering import remember_receipt
+from mulin.apps.voice.views.receipt_session import remember_receipt
 from mulin.core import gate
-from mulin.core.access import limits
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.access import rate_limits
 from mulin.core.people.models import Person
 from mulin.core.places.queries import list_communities
 from mulin.core.records import idempotency
 from mulin.core.records.days import to_local_date
-from mulin.core.submit import get_form_status_code, refusal_as_form_error
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 
 ROWS = 20
 MAX_WRONG_CODES_PER_HOUR = 20  # codes that did not fit, from one address in an hour
@@ -62,7 +62,7 @@ def show_public_survey(request: Request, number: str) -> HttpResponse:
         context |= survey_shown.build_results_context(one)
     else:
         context["budgets"] = [
-            (asked.label, spending.describe_budget_rule(asked))
+            (asked.label, budget_results.describe_budget_rule(asked))
             for asked in asking.list_survey_questions(one)
             if asked.kind == BUDGET
         ]
@@ -79,14 +79,14 @@ def download_results_poster(request: Request, number: str) -> HttpResponse:
 
 
 def _enforce_rate_limit(request: Request, form: AnswerForm, *, coded: bool) -> bool:
-    address = limits.get_client_ip(request)
+    address = rate_limits.get_client_ip(request)
     now = timezone.now()
     if coded:
-        allowed = limits.consume_attempt(
+        allowed = rate_limits.consume_attempt(
             f"survey-code:{address}", limit=MAX_WRONG_CODES_PER_HOUR, window=timedelta(hours=1), now=now
         )
     else:
-        allowed = limits.consume_attempt(
+        allowed = rate_limits.consume_attempt(
             f"survey-open:{address}", limit=MAX_OPEN_ANSWERS_PER_DAY, window=timedelta(days=1), now=now
         )
     if not allowed:
@@ -106,7 +106,9 @@ def answer_survey_online(request: Request, number: str, *, coded: bool = True) -
     if form.is_valid() and not _enforce_rate_limit(request, form, coded=coded):
         data = form.cleaned_data
         # A form sent again is answered without a look at its code, so it takes back only its own try.
-        release = limits.refund_attempt if idempotency.is_form_token_used(data["key"]) else limits.reset_rate_limit
+        release = (
+            rate_limits.refund_attempt if idempotency.is_form_token_used(data["key"]) else rate_limits.reset_rate_limit
+        )
         with refusal_as_form_error(form, "code" if coded else None):
             kept = answers.record_survey_answer(
                 number=number,
@@ -119,7 +121,7 @@ def answer_survey_online(request: Request, number: str, *, coded: bool = True) -
                 key=data["key"],
             )
             if coded:
-                release(f"survey-code:{limits.get_client_ip(request)}")
+                release(f"survey-code:{rate_limits.get_client_ip(request)}")
             messages.success(request, _("收到了，谢谢您。"), extra_tags=f"draft-survey-{number}")
             voice = asking.get_answer_voice_number(kept)
             if voice:

@@ -14,54 +14,46 @@ class TimebankConfig(AppConfig):
     def ready(self) -> None:
         """Register the app's policies, personal data, ledger guards, checks and event handlers."""
         from mulin.apps.timebank import (  # noqa: PLC0415
-            book,
             checks,
-            dealings,
             figures,
+            history,
+            ledger_store,
             merging,
             news,
-            owed,
             personal_data,
             policies,
             profile,
             retention,
+            tasks,
         )
-        from mulin.apps.timebank.actions import (  # noqa: PLC0415
-            claims,
-            correcting,
-            helping,
-            leaving,
-            notices,
-            objecting,
-            ruling,
-        )
-        from mulin.apps.timebank.actions.bringing import on_book_delivery_cancelled, on_book_delivery_wanted  # noqa: PLC0415
-        from mulin.apps.timebank.queries import helps, people  # noqa: PLC0415
+        from mulin.apps.timebank.actions import claims, corrections, departures, helping, notices, objections, rule_sets  # noqa: PLC0415
+        from mulin.apps.timebank.actions.book_delivery import on_book_delivery_cancelled, on_book_delivery_wanted  # noqa: PLC0415
+        from mulin.apps.timebank.queries import helps, person_lookup  # noqa: PLC0415
         from mulin.core import events  # noqa: PLC0415
         from mulin.core.notifications import appointments  # noqa: PLC0415
         from mulin.core.people import availability, search  # noqa: PLC0415
 
-        book.register_ledger_guards()
+        ledger_store.register_ledger_guards()
         policies.register_policies()
         personal_data.register_personal_data()
         merging.register_merging()
-        dealings.register_history()
+        history.register_history()
         profile.register_profile()
         retention.register_retention()
         figures.register_figures()
         checks.register_checks()
         news.register_news()
-        owed.register_tasks()
-        post_migrate.connect(ruling.create_initial_rules, sender=self)
+        tasks.register_tasks()
+        post_migrate.connect(rule_sets.create_initial_rules, sender=self)
         events.subscribe(events.HelpConfirmed, claims.on_help_confirmed)
-        events.subscribe(events.PersonLeft, leaving.on_person_left)
-        events.subscribe(events.PersonStayed, leaving.on_person_stayed)
-        events.subscribe(events.PeopleMoved, leaving.on_people_moved)
+        events.subscribe(events.PersonLeft, departures.on_person_left)
+        events.subscribe(events.PersonStayed, departures.on_person_stayed)
+        events.subscribe(events.PeopleMoved, departures.on_people_moved)
         events.subscribe(events.BringingWanted, on_book_delivery_wanted)
         events.subscribe(events.BringingCalledOff, on_book_delivery_cancelled)
-        events.subscribe(events.VisitDenied, objecting.on_visit_denied)
-        events.subscribe(events.VisitMoved, correcting.on_visit_moved)
-        search.register_number_lookup(self.label, people.find_person_id_by_card)
+        events.subscribe(events.VisitDenied, objections.on_visit_denied)
+        events.subscribe(events.VisitMoved, corrections.on_visit_moved)
+        search.register_number_lookup(self.label, person_lookup.find_person_id_by_card)
         availability.register("timebank", helps.list_helper_busy_spans)
         availability.register_booking_remark("timebank", helping.describe_missing_rules)
         appointments.register(notices.TO_SERVED, notices.TO_HELPER)

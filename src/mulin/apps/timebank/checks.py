@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from django.db.models import QuerySet
 
-from mulin.apps.timebank import book
+from mulin.apps.timebank import ledger_store
 from mulin.apps.timebank.models import Head, Help, Posting, RuleSet
 from mulin.apps.timebank.rules.packs import list_rule_gaps
 from mulin.core.records import checks
@@ -28,7 +28,7 @@ FINDING_TEXTS = {
 
 def _verify_ledger() -> Iterator[int | Finding]:
     """Audit the ledger from its first row with the engine's auditor, and compare it with the anchored head."""
-    store = book.open_ledger_store()
+    store = ledger_store.open_ledger_store()
     rows = list(store.rows())
     for found in audit(rows, store.accounts(), store.head()):
         yield Finding(
@@ -42,7 +42,7 @@ def _verify_ledger() -> Iterator[int | Finding]:
 
 def _verify_rule_coverage() -> Iterator[int | Finding]:
     """Report the days that have no time-bank rules, or two sets."""
-    for first, last in list_rule_gaps(book.list_ledger_policies()):
+    for first, last in list_rule_gaps(ledger_store.list_ledger_policies()):
         yield Finding(f"{first}", f"从 {first} 到 {last} 时间银行没有规则，或者有两套")
     yield RuleSet.objects.count()
 

@@ -8,8 +8,8 @@ from django.db.models import Count, Sum
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.timebank.models import Help, Holder
-from mulin.apps.timebank.queries.served import MIN_PUBLIC_HELPERS, select_credited_postings
-from mulin.core.people import taking_part
+from mulin.apps.timebank.queries.totals import MIN_PUBLIC_HELPERS, select_credited_postings
+from mulin.core.people import participation
 from mulin.core.records import figures
 from mulin.core.records.figures import QuotableFigure
 
@@ -28,5 +28,5 @@ def _sum_hours_given(place: str, since: date, until: date) -> int | None:
 def register_figures() -> None:
     """Register the hours figure, and credited helpers as participants."""
     helped = Help.objects.filter(state=Help.State.CREDITED).values_list("helper", flat=True)
-    taking_part.register("timebank", lambda span: helped.filter(**span.build_range_lookups("ended")))
+    participation.register("timebank", lambda span: helped.filter(**span.build_range_lookups("ended")))
     figures.register(QuotableFigure("hours", _("邻里互相帮忙的小时"), _sum_hours_given))

@@ -1,4 +1,4 @@
-"""The effect of departures and merges on the time bank; `actions/leaving.py` cancels and restores help."""
+"""The effect of departures and merges on the time bank; `actions/departures.py` cancels and restores help."""
 
 from __future__ import annotations
 

@@ -11,11 +11,11 @@ from collections.abc import Iterator
 from django.db.models import Q, Sum
 from django.utils.translation import gettext as _
 
-from mulin.apps.timebank import book
+from mulin.apps.timebank import ledger_store
 from mulin.apps.timebank.actions.accounts import post_or_refuse
 from mulin.apps.timebank.models import Account, Application, Help, Holder, Posting
-from mulin.apps.timebank.rules.people import get_ledger_identity
-from mulin.apps.timebank.rules.sentences import format_minutes
+from mulin.apps.timebank.rules.participants import get_ledger_identity
+from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core.people import merging
 from mulin.core.people.merging import MergeContext, MergeRules, RecordFigure
 from mulin.core.people.models import Person
@@ -51,7 +51,7 @@ def _find_both_accounts(work: MergeContext) -> tuple[Account, Account] | None:
 
 
 def _post_merge_transfer(work: MergeContext, source: Account, target: Account, minutes: int) -> None:
-    at, who = book.to_ledger_timestamp(work.now), get_ledger_identity(work.by) or book.SYSTEM
+    at, who = ledger_store.to_ledger_timestamp(work.now), get_ledger_identity(work.by) or ledger_store.SYSTEM
     # A closed card must be reopened before minutes can move to or from it.
     commands = [
         Command(str(uuid.uuid4()), "thaw", card.id, at=at, made_by=who)

@@ -10,11 +10,18 @@ from collections.abc import Iterator
 from django.db.models import Count, Sum
 
 from mulin.apps.timebank.models import Help, Service
-from mulin.apps.timebank.queries.sealed import find_anchored_head
-from mulin.core import news
-from mulin.core.news import HELP, NewsPeriod, Story, choose_wording, format_chinese_count, format_chinese_date
+from mulin.apps.timebank.queries.anchored_head import find_anchored_head
 from mulin.core.people.models import Person, Purpose
 from mulin.core.people.queries import has_consented
+from mulin.core.publications import news
+from mulin.core.publications.news import (
+    HELP,
+    NewsPeriod,
+    Story,
+    choose_wording,
+    format_chinese_count,
+    format_chinese_date,
+)
 from mulin.core.records.days import to_local_date
 
 MAX_SERVICES_LISTED, MAX_HELPERS_NAMED = 4, 12

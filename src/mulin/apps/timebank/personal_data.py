@@ -12,9 +12,9 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.timebank.actions import helping, notices
 from mulin.apps.timebank.models import Application, Help, Holder, Proof, Signature, Skill
 from mulin.apps.timebank.queries.statement import build_card_statement
-from mulin.apps.timebank.rules.sentences import format_minutes
+from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core.gate import Viewer
-from mulin.core.notifications import personal
+from mulin.core.notifications import private_notices
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
@@ -81,7 +81,7 @@ def _erase_timebank_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
     gone += Application.objects.filter(person=person).delete()[0]
     gone += Skill.objects.filter(person=person).delete()[0]
     Signature.objects.filter(signer__person=person).update(signer=None)
-    personal.delete_notifications_about(
+    private_notices.delete_notifications_about(
         [notices.build_notice_reference(row) for row in helps]
     )  # the other side was told her name
     for row in helps.filter(state=State.PLANNED):

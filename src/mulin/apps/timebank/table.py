@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from django.db.models import QuerySet
 
 from mulin.apps.timebank.models import Account, Application, Help, Holder
-from mulin.apps.timebank.queries import served
+from mulin.apps.timebank.queries import totals
 from mulin.core.groups.models import Group
 from mulin.core.places.queries import get_community_title
 from mulin.core.records.days import to_local_date
@@ -48,7 +48,7 @@ def export_national_report_rows(rows: QuerySet[Help]) -> Iterator[tuple[object, 
 def export_team_rows(rows: QuerySet[Group], year: int) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per volunteer team, with its totals for a year."""
     yield "义工队", "哪里的", "几位队员", f"{year} 年帮了几次", f"{year} 年帮了几分钟"
-    for team, members, whole in served.compute_team_totals(year, rows):
+    for team, members, whole in totals.compute_team_totals(year, rows):
         yield team.title, team.place.title, members, whole.times, whole.minutes
 
 

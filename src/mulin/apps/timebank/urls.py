@@ -4,8 +4,17 @@ from __future__ import annotations
 
 from django.urls import path
 
-from mulin.apps.timebank.desk import accounts, applications, clearings, help_list, helps, reporting, rules, teams
-from mulin.apps.timebank.views import card, public, skills, using
+from mulin.apps.timebank.desk import (
+    accounts,
+    applications,
+    help_list,
+    helps,
+    rules,
+    settlements,
+    teams,
+    volunteer_system,
+)
+from mulin.apps.timebank.views import card, card_uses, public, skills
 
 app_name = "timebank"
 urlpatterns = [
@@ -18,12 +27,12 @@ urlpatterns = [
     path("hours/mine/", card.show_own_card, name="mine"),
     path("hours/mine.pdf", card.download_own_statement, name="mine_pdf"),
     path("hours/mine/proof/", card.request_hours_certificate, name="certify"),
-    path("hours/mine/use/<slug:what>/", using.use_own_card, name="use"),
+    path("hours/mine/use/<slug:what>/", card_uses.use_own_card, name="use"),
     path("hours/mine/<uuid:uuid>/", card.show_own_help, name="own_help"),
-    path("hours/card/<int:number>/", using.redirect_from_card_code, name="card_door"),
+    path("hours/card/<int:number>/", card_uses.redirect_from_card_code, name="card_door"),
     path("desk/hours/", help_list.list_help_records, name="desk"),
     path("desk/hours/plan/", help_list.arrange_help, name="plan"),
-    path("desk/hours/national/", reporting.list_unreported_hours, name="report"),
+    path("desk/hours/national/", volunteer_system.list_unreported_hours, name="report"),
     path("desk/hours/rules/", rules.manage_rule_sets, name="rules"),
     path("desk/hours/teams/", teams.list_volunteer_teams, name="teams"),
     path("desk/hours/teams/<uuid:uuid>/", teams.list_team_members, name="team"),
@@ -35,9 +44,9 @@ urlpatterns = [
     path("desk/hours/card/<uuid:uuid>/<slug:what>/", accounts.use_card_for_holder, name="use_desk"),
     path("desk/hours/asked/", applications.list_card_applications, name="applications"),
     path("desk/hours/asked/<uuid:uuid>/", applications.show_card_application, name="application"),
-    path("desk/hours/between/", clearings.list_settlements, name="clearings"),
-    path("desk/hours/between/<uuid:uuid>/", clearings.show_settlement, name="clearing"),
-    path("desk/hours/between/<uuid:uuid>.pdf", clearings.download_settlement, name="clearing_pdf"),
+    path("desk/hours/between/", settlements.list_settlements, name="clearings"),
+    path("desk/hours/between/<uuid:uuid>/", settlements.show_settlement, name="clearing"),
+    path("desk/hours/between/<uuid:uuid>.pdf", settlements.download_settlement, name="clearing_pdf"),
     path("desk/hours/<uuid:uuid>/", helps.show_help_record, name="help"),
     path("desk/hours/<uuid:uuid>/slip.pdf", helps.download_help_slip, name="slip_pdf"),
 ]

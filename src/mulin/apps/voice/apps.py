@@ -15,49 +15,49 @@ class VoiceConfig(AppConfig):
         """Register the app's policies, personal data, retention, search, checks, tasks and event handlers."""
         from mulin.apps.voice import (  # noqa: PLC0415
             checks,
-            dealings,
+            deadline_tasks,
             defaults,
             distances,
             figures,
             group_posts,
+            history,
             merging,
             news,
-            owed,
-            owed_clocks,
             personal_data,
             petitions,
             policies,
             profile,
             retention,
             search,
+            tasks,
             ticket_rows,
         )
         from mulin.apps.voice.actions import (  # noqa: PLC0415
+            classifier_training,
             consent,
-            learning,
             meetings,
-            passing_on,
+            notifying,
             projection,
             recordings,
             speakers,
         )
-        from mulin.apps.voice.queries import beforehand, timeline, voices  # noqa: PLC0415
+        from mulin.apps.voice.queries import pre_meeting_input, timeline, voices  # noqa: PLC0415
         from mulin.apps.voice.wechat import media  # noqa: PLC0415
         from mulin.core import events  # noqa: PLC0415
-        from mulin.core.meetings.beforehand import register as register_meeting_input  # noqa: PLC0415
+        from mulin.core.meetings.pre_meeting_input import register as register_meeting_input  # noqa: PLC0415
         from mulin.core.notifications import contacts, kinds  # noqa: PLC0415
         from mulin.core.people import search as people  # noqa: PLC0415
         from mulin.core.records import entry_text  # noqa: PLC0415
 
         policies.register_policies()
         group_posts.register_group_posts()
-        contacts.register(passing_on.APP, passing_on.get_speaker_contacts)
-        kinds.register(passing_on.ASSESSMENT)
-        learning.register_training_job()
+        contacts.register(notifying.APP, notifying.get_speaker_contacts)
+        kinds.register(notifying.ASSESSMENT)
+        classifier_training.register_training_job()
         recordings.register_conversion_job()
         personal_data.register_personal_data()
         merging.register_merging()
-        dealings.register_history()
+        history.register_history()
         profile.register_profile()
         retention.register_retention()
         search.register_search()
@@ -70,11 +70,11 @@ class VoiceConfig(AppConfig):
         post_migrate.connect(projection.backfill_matter_rounds, sender=self)
         checks.register_checks()
         news.register_news()
-        owed.register_tasks()
-        owed_clocks.register_deadline_tasks()
+        tasks.register_tasks()
+        deadline_tasks.register_deadline_tasks()
         meetings.subscribe_to_meeting_events()
         speakers.subscribe_to_people_events()
         events.subscribe(events.ConsentWithdrawn, consent.on_consent_withdrawn)
-        register_meeting_input(self.label, beforehand.list_pre_meeting_voices)
+        register_meeting_input(self.label, pre_meeting_input.list_pre_meeting_voices)
         people.register_phone_lookup(self.label, voices.list_speakers_by_given_phone)
         entry_text.register(("voice", "matter"), timeline.describe_voice_entry)

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from django.db.models import Count
 
-from mulin.apps.voice.actions import marking, recordings
+from mulin.apps.voice.actions import recordings, speaker_marks
 from mulin.apps.voice.actions.projection import find_projection_mismatches
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules import matter as rules
@@ -21,13 +21,16 @@ def _find_matter_mismatches(matter: Matter, lines: list[EntryData]) -> Iterator[
     if state is None:
         yield "事项在台账里没有立项的条目"
     else:
-        for what in (*find_projection_mismatches(matter, state), *marking.find_speaker_mark_mismatches(matter, state)):
+        for what in (
+            *find_projection_mismatches(matter, state),
+            *speaker_marks.find_speaker_mark_mismatches(matter, state),
+        ):
             yield f"事项和台账不一致：{what}"
 
 
 def _verify_matters() -> Iterator[int | Finding]:
     """Recompute every matter from its entries and compare it with the stored rows."""
-    every = Matter.objects.prefetch_related("holder", "rounds__unit", "commitments", marking.LINKS)
+    every = Matter.objects.prefetch_related("holder", "rounds__unit", "commitments", speaker_marks.LINKS)
     matters = {matter.thread_id: matter for matter in every.iterator(2000)}
     for thread, lines in group_entries_by_thread(Entry.objects.filter(thread__matter__isnull=False)):
         yield from report_thread_differences(

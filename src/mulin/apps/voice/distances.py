@@ -11,9 +11,9 @@ from mulin.apps.voice.actions.intake import FIRST_RESPONSE_TIME
 from mulin.apps.voice.models import Evaluation, Round, Voice
 from mulin.apps.voice.queries.rates import JUDGED
 from mulin.apps.voice.rules.state import RoundResult
-from mulin.core.people import taking_part
-from mulin.core.records import definitions
-from mulin.core.records.definitions import (
+from mulin.core.people import participation
+from mulin.core.records import indicator_definitions
+from mulin.core.records.indicator_definitions import (
     THINGS,
     Aggregation,
     IndicatorDefinition,
@@ -72,8 +72,8 @@ def _measure_left_waiting(span: MonthRange) -> Iterator[Observation]:
 
 def register_distances() -> None:
     """Register the voice indicators, and count speakers as participating residents."""
-    taking_part.register("voice", lambda span: _list_voices_heard(span).values_list("speaker", flat=True))
-    definitions.register(
+    participation.register("voice", lambda span: _list_voices_heard(span).values_list("speaker", flat=True))
+    indicator_definitions.register(
         IndicatorDefinition(
             key="answered",
             heading="voice",

@@ -9,11 +9,11 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.matters import find_matter_by_number
-from mulin.apps.voice.queries.step import get_public_status
+from mulin.apps.voice.queries.status_labels import get_public_status
 from mulin.apps.voice.rules.matter import LIVE, Outcome, Phase
-from mulin.core import group_posts
-from mulin.core.group_posts import GroupPost, shorten_text
-from mulin.core.language import format_deadline
+from mulin.core.i18n.language import format_deadline
+from mulin.core.publications import group_posts
+from mulin.core.publications.group_posts import GroupPost, shorten_text
 from mulin.core.records.models import Thread
 
 

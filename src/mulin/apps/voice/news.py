@@ -10,10 +10,10 @@ from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.urls import reverse
 
 from mulin.apps.voice.models import Commitment, Matter
-from mulin.apps.voice.rules import news_words as words
+from mulin.apps.voice.rules import news_text as words
 from mulin.apps.voice.rules.matter import LIVE, Phase
-from mulin.core import news
-from mulin.core.news import DEEDS, NewsPeriod, Story, StoryTable, format_chinese_count, format_chinese_date
+from mulin.core.publications import news
+from mulin.core.publications.news import DEEDS, NewsPeriod, Story, StoryTable, format_chinese_count, format_chinese_date
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Entry
 from mulin.core.records.writing import EntryData, parse_entry_rows

@@ -12,18 +12,18 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop, pgettext
 
-from mulin.apps.voice.actions.own import WITH_WORDS, SpeakerAction
-from mulin.apps.voice.actions.slips import Receipt
+from mulin.apps.voice.actions.receipts import Receipt
+from mulin.apps.voice.actions.speaker_actions import WITH_WORDS, SpeakerAction
 from mulin.apps.voice.forms.fields import UNIT_READS
 from mulin.apps.voice.models import Commitment, Matter, Sheet, Voice
 from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
-from mulin.apps.voice.queries.from_speakers import SpeakerInput
 from mulin.apps.voice.queries.matters import MatterPage
-from mulin.apps.voice.queries.sheets import format_receipt_address, get_receipt_subjects
-from mulin.apps.voice.rules.clock import to_deadline_day
-from mulin.core.exports import NOBODY, Disclosure
-from mulin.core.language import format_short_date, is_english_active
-from mulin.core.pdf_response import render_pdf_response
+from mulin.apps.voice.queries.paper_forms import format_receipt_address, get_receipt_subjects
+from mulin.apps.voice.queries.speaker_input import SpeakerInput
+from mulin.apps.voice.rules.deadlines import to_deadline_day
+from mulin.core.exports.disclosure import NOBODY, Disclosure
+from mulin.core.exports.pdf_response import render_pdf_response
+from mulin.core.i18n.language import format_short_date, is_english_active
 from mulin.core.places.models import Place
 from mulin.core.places.queries import (
     choose_duty_phone,

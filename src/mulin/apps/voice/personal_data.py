@@ -18,8 +18,8 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.actions import speakers
+from mulin.apps.voice.actions.location import erase_voice_location
 from mulin.apps.voice.actions.photos import delete_resident_attachments
-from mulin.apps.voice.actions.whereabouts import erase_voice_location
 from mulin.apps.voice.models import CallRequest, Evaluation, Petition, Posted, Voice, VoiceLink, WeChatLink
 from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES, RESIDENT_PHOTO_ROLES
 from mulin.apps.voice.rules.matter import Phase
@@ -31,7 +31,7 @@ from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 from mulin.core.people.phone import extract_phone_digits
 from mulin.core.records.models import Entry, Sealed, Thread
-from mulin.core.records.sealed import erase_sealed_text
+from mulin.core.records.sealed_texts import erase_sealed_text
 from mulin.core.records.writing import write_to_register
 from mulin.core.registry import Registry
 

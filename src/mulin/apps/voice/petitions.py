@@ -15,7 +15,7 @@ from mulin.apps.voice.rules import petition as rules
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.notifications.policies import register_withheld_notifications
-from mulin.core.records import checks, owed
+from mulin.core.records import checks, tasks
 from mulin.core.records.checks import Finding, report_thread_differences
 from mulin.core.records.models import Entry
 from mulin.core.records.writing import EntryData, group_entries_by_thread
@@ -68,8 +68,8 @@ def register_petitions() -> None:
     gate.register(Petition, PetitionPolicy())
     register_withheld_notifications("voice", _match_recused_calls)
     checks.register(checks.Check("信访", Petition.objects.count, _verify_petitions))
-    owed.register(
-        owed.TaskType(
+    tasks.register(
+        tasks.TaskType(
             name="voice.petition",
             title=gettext_lazy("书面告知或答复信访人"),
             verb=HANDLE,

@@ -12,7 +12,7 @@ from django.db.models import Q, QuerySet
 from django.utils import timezone
 
 from mulin.apps.voice.models import Commitment, Matter, Petition, Sheet, Voice
-from mulin.apps.voice.queries.ringing import match_call_list_voices
+from mulin.apps.voice.queries.call_list import match_call_list_voices
 from mulin.core import gate
 from mulin.core.gate import Viewer
 

@@ -13,7 +13,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.voice.models import Correction, Matter, Voice
 from mulin.core.gate import Viewer
 from mulin.core.places.queries import get_community_path
-from mulin.core.records import sealed, search
+from mulin.core.records import sealed_texts, search
 from mulin.core.records.models import Sealed
 from mulin.core.records.search import SearchKind, SearchText
 
@@ -85,4 +85,4 @@ def register_search() -> None:
             MATTER, _("事项"), Matter.objects.count, _iter_matter_search_texts, ("title", "description", "where")
         )
     )
-    sealed.register_erasure_listener(_on_text_shredded)
+    sealed_texts.register_erasure_listener(_on_text_shredded)

@@ -10,14 +10,14 @@ from django.utils import translation
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.queries import categories
-from mulin.apps.voice.queries.step import get_staff_status
+from mulin.apps.voice.queries.status_labels import get_staff_status
 from mulin.apps.voice.queries.tickets import HotlineReply, build_ticket_replies, list_tickets
-from mulin.apps.voice.rules.clock import to_deadline_day
+from mulin.apps.voice.rules.deadlines import to_deadline_day
 from mulin.apps.voice.rules.tickets import normalise_ticket_number
-from mulin.core import row_sources
+from mulin.core.exports import row_sources
+from mulin.core.exports.row_sources import RowQuery, RowSource, SourceColumn, SourceRow
 from mulin.core.places.queries import get_community_title
 from mulin.core.records.days import end_of_day, start_of_day, to_local_date
-from mulin.core.row_sources import RowQuery, RowSource, SourceColumn, SourceRow
 
 
 def _build_source_column(

@@ -15,12 +15,12 @@ class AccessConfig(AppConfig):
         from django.contrib.auth.signals import user_logged_in  # noqa: PLC0415
 
         from mulin.core.access import (  # noqa: PLC0415
+            actor_names,
             checks,
             entry_text,
             grid_workers,
             merging,
             models,
-            naming,
             personal_data,
             policies,
             profile,
@@ -28,7 +28,7 @@ class AccessConfig(AppConfig):
             retention,
             sessions,
         )
-        from mulin.core.access.actions.looks import write_access_log_rows  # noqa: PLC0415
+        from mulin.core.access.actions.access_log import write_access_log_rows  # noqa: PLC0415
         from mulin.core.people import access_log, search  # noqa: PLC0415
         from mulin.core.people import entry_text as people_entry_text  # noqa: PLC0415
         from mulin.core.records import appendonly  # noqa: PLC0415
@@ -47,5 +47,5 @@ class AccessConfig(AppConfig):
         records_entry_text.register(("access",), entry_text.describe_access_entry)
         access_log.register(write_access_log_rows)
         search.register_number_lookup(self.label, queries.find_card_holder_id)
-        people_entry_text.register_name_lookup(self.label, naming.get_public_actor_names)
+        people_entry_text.register_name_lookup(self.label, actor_names.get_public_actor_names)
         user_logged_in.connect(sessions.on_user_logged_in)

@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from datetime import datetime
 
 from mulin import canon
-from mulin.core.access.actions.acts import KIND
-from mulin.core.access.actions.looks import CHAIN, MINIMUM_RETENTION, build_seal_text, hash_access_log_rows
+from mulin.core.access.actions.access_log import CHAIN, MINIMUM_RETENTION, build_seal_text, hash_access_log_rows
+from mulin.core.access.actions.access_thread import KIND
 from mulin.core.access.actions.roles import build_grant_payload
 from mulin.core.access.models import Look, LookSeal, RoleGrant
 from mulin.core.records.checks import Check, Finding, register

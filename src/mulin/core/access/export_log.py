@@ -9,9 +9,9 @@ from django.core.exceptions import ImproperlyConfigured
 from django.http.response import HttpResponseBase
 from django.utils import timezone
 
-from mulin.core.access.actions.looks import write_access_log_rows
-from mulin.core.exports import NOBODY, find_disclosure
-from mulin.core.pages import Request
+from mulin.core.access.actions.access_log import write_access_log_rows
+from mulin.core.exports.disclosure import NOBODY, find_disclosure
+from mulin.core.web.pages import Request
 
 DOCUMENTS = ("application/pdf", "application/zip", "application/vnd.", "text/csv")  # beginnings of content types
 

@@ -11,9 +11,9 @@ from django.utils.translation import pgettext_lazy
 
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import ApiKey, Login, RoleGrant
-from mulin.core.fields import DayField, TokenField
+from mulin.core.forms.fields import DayField, TokenField
 from mulin.core.groups.models import Group
-from mulin.core.places.choosing import PlaceChoicesMixin
+from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
 
 

@@ -16,7 +16,7 @@ from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Grid
-from mulin.core.records import owed
+from mulin.core.records import tasks
 from mulin.core.records.days import to_local_date
 
 MANAGE, WORK = "places.edit", "people.edit"
@@ -67,8 +67,8 @@ def _list_grids_whose_worker_left(viewer: Viewer, now: datetime) -> QuerySet[Gri
 
 def register_tasks() -> None:
     """Register the task of finding a grid a new worker."""
-    owed.register(
-        owed.TaskType(
+    tasks.register(
+        tasks.TaskType(
             name="grids.worker",
             title=_("另定网格员"),
             verb=MANAGE,

@@ -14,11 +14,11 @@ from mulin.core import gate
 from mulin.core.access.models import Card
 from mulin.core.access.queries import find_card_by_number, find_card_by_token, is_card_searchable
 from mulin.core.gate import Viewer
-from mulin.core.people import phone, queries, search, which
+from mulin.core.people import disambiguation, phone, queries, search
+from mulin.core.people.disambiguation import MOST
 from mulin.core.people.models import Person
-from mulin.core.people.which import MOST
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import Refusal
 from mulin.engines.text.initials import matches_pinyin_initials
@@ -81,7 +81,7 @@ def find_people_by_card_or_initials(typed: str, viewer: Viewer, *, home: Place) 
     if len(there) == 1:
         return there, True
     if len(found) > MOST:
-        raise which.build_too_many_matches_refusal(typed)
+        raise disambiguation.build_too_many_matches_refusal(typed)
     return found, False
 
 
@@ -97,4 +97,4 @@ def resolve_person_field(form: forms.Form, name: str, viewer: Viewer, *, door: s
     found, sure = find_people_by_typed_text(typed, viewer)
     if not found:
         return queries.get_person_by_typed_name(typed, viewer)  # which says why
-    return which.resolve_person_or_ask(form, name, found, sure=sure)
+    return disambiguation.resolve_person_or_ask(form, name, found, sure=sure)

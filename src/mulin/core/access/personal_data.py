@@ -14,10 +14,10 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
-from mulin.core.access.actions.acts import write_access_entries
+from mulin.core.access.actions.access_thread import write_access_entries
 from mulin.core.access.actions.logins import end_sessions
+from mulin.core.access.actor_names import get_access_log_field_labels, get_actor_names_for_subject
 from mulin.core.access.models import Card, Login, Look
-from mulin.core.access.naming import get_access_log_field_labels, get_actor_names_for_subject
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person

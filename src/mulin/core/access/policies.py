@@ -7,10 +7,10 @@ from uuid import UUID
 from django.db.models import Q, QuerySet
 
 from mulin.core import gate
+from mulin.core.access.actor_names import parse_ref_uuids
 from mulin.core.access.models import ApiKey, Card, Login, Look, RoleGrant
-from mulin.core.access.naming import parse_ref_uuids
 from mulin.core.gate import Viewer
-from mulin.core.typed import parse_uuid
+from mulin.core.parsing import parse_uuid
 
 
 class LoginPolicy:

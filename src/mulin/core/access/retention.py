@@ -9,7 +9,7 @@ from django.contrib.sessions.models import Session
 from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.access.actions.looks import delete_expired_access_log, list_expired_seals
+from mulin.core.access.actions.access_log import delete_expired_access_log, list_expired_seals
 from mulin.core.access.models import Attempt, Card, LookSeal, OneTimeLink, TakenTask
 from mulin.core.records import retention
 from mulin.core.records.models import Once

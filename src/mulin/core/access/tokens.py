@@ -13,7 +13,7 @@ from django.conf import settings
 from django.utils.crypto import salted_hmac
 
 from mulin import canon
-from mulin.core.typed import normalize_input
+from mulin.core.parsing import normalize_input
 
 PIN_LENGTH = 6
 NUMBER_LENGTH = 8

@@ -15,15 +15,15 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.eligibility import require_eligible_for_office
 from mulin.core.groups.life_events import build_office_vacancy_key
 from mulin.core.groups.models import EscalationLevel, Group, GroupKind, Membership, Office
+from mulin.core.groups.office_holders import ServingMember, require_supervisor_independence
 from mulin.core.groups.queries import NAMES
-from mulin.core.groups.serving import ServingMember, require_supervisor_independence
 from mulin.core.people.life_events import fill_vacancy
 from mulin.core.people.models import Person
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Place
-from mulin.core.places.normal import build_name_key, collapse_whitespace
+from mulin.core.places.normalization import build_name_key, collapse_whitespace
+from mulin.core.places.optimistic_locking import compute_row_fingerprint
 from mulin.core.places.permission import require_permission_at
-from mulin.core.places.version import compute_row_fingerprint
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Changed, Refusal
 

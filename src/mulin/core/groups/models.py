@@ -7,7 +7,7 @@ import uuid
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core import language
+from mulin.core.i18n import language
 
 
 class GroupKind(models.TextChoices):

@@ -10,10 +10,10 @@ from django.utils.translation import gettext as _
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind, Membership, Office
-from mulin.core.language import NameTranslator
+from mulin.core.i18n.language import NameTranslator
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import Refusal
 

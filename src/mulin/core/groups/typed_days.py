@@ -13,7 +13,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core.groups.actions import require_plausible_year
 from mulin.core.groups.eligibility import require_eligible_for_office
 from mulin.core.groups.models import Office
-from mulin.core.groups.serving import require_supervisor_independence
+from mulin.core.groups.office_holders import require_supervisor_independence
 from mulin.core.records.day_corrections import (
     CorrectableDate,
     CorrectableDateSource,

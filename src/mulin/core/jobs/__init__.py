@@ -42,7 +42,7 @@ def enqueue_job(
     facts: dict[str, Any] | None = None,
     at: datetime | None = None,
 ) -> Job:
-    """Queue a job in the caller's transaction; the same key gives the same job (see `jobs.asking`)."""
-    from mulin.core.jobs import asking  # noqa: PLC0415 - tables are there only once Django is set up
+    """Queue a job in the caller's transaction; the same key gives the same job (see `jobs.queueing`)."""
+    from mulin.core.jobs import queueing  # noqa: PLC0415 - tables are there only once Django is set up
 
-    return asking.enqueue_job(kind, by=by, now=now, key=key, facts=facts, at=at)
+    return queueing.enqueue_job(kind, by=by, now=now, key=key, facts=facts, at=at)

@@ -13,7 +13,7 @@ from django.db.models import F, Q, QuerySet
 from django.http import Http404
 from django.utils import translation
 
-from mulin.core.jobs import plain
+from mulin.core.jobs import payloads
 from mulin.core.jobs.kinds import JobType, find_job_type
 from mulin.core.jobs.models import Job, State
 from mulin.core.jobs.work import ForAnotherServer, JobRun, LostLease, Stopped
@@ -128,7 +128,7 @@ def _run_and_record_outcome(kind: JobType, work: JobRun, about: dict[str, str]) 
             failure=type(error).__name__,
         )
     else:
-        columns = {"told": plain.serialize_job_data(work.told), "failure": "", "done": F("size")}
+        columns = {"told": payloads.serialize_job_data(work.told), "failure": "", "done": F("size")}
         work.update_job_row(state=State.DONE, ended_at=work.now(), holder="", lease_until=None, **columns)
 
 

@@ -9,7 +9,7 @@ from django.shortcuts import render
 from django.views.decorators.cache import never_cache
 
 from mulin.core.jobs import kinds, queries
-from mulin.core.pages import Request, declare_page_access, may_open_url
+from mulin.core.web.pages import Request, declare_page_access, may_open_url
 
 
 @declare_page_access(signed_in=True)

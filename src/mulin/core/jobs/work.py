@@ -14,7 +14,7 @@ from typing import Any
 
 from django.db import Error, connection, connections, transaction
 
-from mulin.core.jobs import plain
+from mulin.core.jobs import payloads
 from mulin.core.jobs.models import Job, State
 
 MAX_WRITE_SECONDS = 0.5  # seconds of writing after which a job lets others write
@@ -62,7 +62,7 @@ class JobRun:
 
     def report_counters(self, **figures: Any) -> None:
         """Report counters of the job; they are saved at the end of the next step or of the job."""
-        plain.serialize_job_data(figures)
+        payloads.serialize_job_data(figures)
         self._told.update(figures)
 
     @property
@@ -98,8 +98,8 @@ class JobRun:
             self.update_job_row(
                 done=step.done,
                 size=step.size,
-                cursor=plain.serialize_job_data(step.cursor),
-                told=plain.serialize_job_data(self._told),
+                cursor=payloads.serialize_job_data(step.cursor),
+                told=payloads.serialize_job_data(self._told),
                 lost=0,
                 lease_until=self._clock() + self._lease,
             )

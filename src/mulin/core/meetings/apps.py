@@ -18,21 +18,21 @@ class MeetingsConfig(AppConfig):
             arrangements,
             audience,
             checks,
-            defaults,
             entry_text,
             merging,
-            owed,
+            notification_texts,
             personal_data,
             policies,
+            procedure_upgrade,
             retention,
-            styles,
+            tasks,
         )
-        from mulin.core.meetings.actions.calling import on_meeting_wanted  # noqa: PLC0415
-        from mulin.core.meetings.actions.informing import STRUCK_OFF  # noqa: PLC0415
+        from mulin.core.meetings.actions.notifying import STRUCK_OFF  # noqa: PLC0415
+        from mulin.core.meetings.actions.scheduling import on_meeting_wanted  # noqa: PLC0415
         from mulin.core.meetings.models import Attendance  # noqa: PLC0415
         from mulin.core.meetings.rooms import list_meeting_bookings  # noqa: PLC0415
         from mulin.core.notifications import appointments, bare_names, kinds  # noqa: PLC0415
-        from mulin.core.people import taking_part  # noqa: PLC0415
+        from mulin.core.people import participation  # noqa: PLC0415
         from mulin.core.places import bookings  # noqa: PLC0415
         from mulin.core.records import entry_text as records_entry_text  # noqa: PLC0415
 
@@ -40,15 +40,15 @@ class MeetingsConfig(AppConfig):
         personal_data.register_personal_data()
         merging.register_merging()
         retention.register_retention()
-        post_migrate.connect(defaults.install_shipped_procedures, sender=self)
+        post_migrate.connect(procedure_upgrade.install_shipped_procedures, sender=self)
         records_entry_text.register(("meeting",), entry_text.describe_meeting_entry)
         checks.register_checks()
         arrangements.register_room_watch()
-        owed.register_tasks()
+        tasks.register_tasks()
         came = Attendance.objects.values_list("person", flat=True)
-        taking_part.register("meetings", lambda span: came.filter(**span.build_range_lookups("came_at")))
+        participation.register("meetings", lambda span: came.filter(**span.build_range_lookups("came_at")))
         bookings.register("meetings", list_meeting_bookings)
         events.subscribe(events.MeetingWanted, on_meeting_wanted)
-        appointments.register(styles.MEETING_WORDING)
+        appointments.register(notification_texts.MEETING_WORDING)
         kinds.register(STRUCK_OFF)
         bare_names.register("meetings", audience.find_listed_names)

@@ -11,11 +11,11 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.meetings import audience, rules
 from mulin.core.meetings.models import Meeting
-from mulin.core.notifications import watching
+from mulin.core.notifications import arrangement_checks
 from mulin.core.notifications.actions import Addressee
+from mulin.core.notifications.arrangement_checks import Arrangement, Cause, Obstacle
 from mulin.core.notifications.kinds import MessageWording
-from mulin.core.notifications.short_forms import ShortMessage
-from mulin.core.notifications.watching import Arrangement, Cause, Obstacle
+from mulin.core.notifications.template_fields import ShortMessage
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
 from mulin.core.places.open_days import HoursHistory, is_permanently_closed
@@ -53,7 +53,7 @@ def list_meeting_arrangements(now: datetime) -> Iterator[Arrangement]:
         elif history.is_now_outside_hours(
             room, starts, starts + timedelta(hours=meeting.hours), arranged_at=meeting.thread.opened_at
         ):
-            obstacle = watching.build_opening_hours_obstacle(title, room.name)
+            obstacle = arrangement_checks.build_opening_hours_obstacle(title, room.name)
         yield Arrangement(
             key=f"{meeting.thread.number}/{room.uuid}",
             title=meeting.title,
@@ -69,12 +69,14 @@ def list_meeting_arrangements(now: datetime) -> Iterator[Arrangement]:
                 f"{room.name}又能用了，“{title}”照常在那里开。",
                 ShortMessage(f"{room.name}又能用了，照常开会", title=title),
             ),
-            all_clear_after=watching.build_opening_hours_all_clear(title, room.name),
+            all_clear_after=arrangement_checks.build_opening_hours_all_clear(title, room.name),
         )
 
 
 def register_room_watch() -> None:
     """Register the watch for meetings whose room becomes unavailable."""
-    watching.register(
-        watching.ArrangementWatch("meetings.setback", _("调整受影响的会议"), "meeting.call", list_meeting_arrangements)
+    arrangement_checks.register(
+        arrangement_checks.ArrangementWatch(
+            "meetings.setback", _("调整受影响的会议"), "meeting.call", list_meeting_arrangements
+        )
     )

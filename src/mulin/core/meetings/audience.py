@@ -17,7 +17,7 @@ from mulin.core.meetings import rules
 from mulin.core.meetings.models import Listed, Meeting
 from mulin.core.meetings.personal_data import ERASED_NAME
 from mulin.core.notifications import actions as notifications
-from mulin.core.notifications import bare_names, direct, following
+from mulin.core.notifications import bare_names, direct_recipients, following
 from mulin.core.notifications.actions import NO_DETAILS, Addressee, MessageDetails
 from mulin.core.notifications.models import BY_NAME
 from mulin.core.registry import Registry
@@ -38,7 +38,7 @@ class Recipient:
     """A person or unit to notify; with `follows_matter` they already hear of the matter's own entries."""
 
     draft: Addressee
-    app: str = direct.APP
+    app: str = direct_recipients.APP
     follows_matter: bool = False
 
     @property
@@ -64,15 +64,15 @@ def find_listed_names(lines: Collection[UUID]) -> Iterable[tuple[UUID, str]]:
 def _list_roll_and_invitee_drafts(meeting: Meeting, state: rules.MeetingState) -> Iterator[Addressee]:
     for line in meeting.roll.select_related("person").order_by("pk") if state.roll else ():
         if line.person:
-            yield direct.build_person_addressee(line.person)
+            yield direct_recipients.build_person_addressee(line.person)
         elif line.name != ERASED_NAME:
             yield bare_names.address_line(line.uuid, meeting.place_path)
     joins = ["office__group", "office__person"] if any(one.office for one in state.invited.values()) else []
     for row in meeting.invitations.select_related("unit", *joins).order_by("pk") if state.invited else ():
         if row.office and row.office.person:
-            yield direct.build_person_addressee(row.office.person)
+            yield direct_recipients.build_person_addressee(row.office.person)
         elif unit := row.office.group if row.office else row.unit:
-            yield direct.build_unit_addressee(unit, meeting.place_path)
+            yield direct_recipients.build_unit_addressee(unit, meeting.place_path)
 
 
 def list_meeting_recipients(
@@ -102,7 +102,7 @@ def _list_concerned(
     )
     found = [one for source in _sources.values() for one in source(topics)]
     followers = [
-        Recipient(direct.build_person_addressee(row.person), follows_matter=row.thread.kind == "matter")
+        Recipient(direct_recipients.build_person_addressee(row.person), follows_matter=row.thread.kind == "matter")
         for row in following.list_thread_follows([meeting.thread.number, *topics.numbers], gone_too=True)
     ]
     return deduplicate_recipients([*found, *map(Recipient, _list_roll_and_invitee_drafts(meeting, state)), *followers])

@@ -181,7 +181,7 @@ class Objection(models.Model):
 class ProcedureVersion(models.Model):
     """One dated version of a procedure, with its figures and their sources as canonical JSON.
 
-    A row without a `kind` holds the rules of an app; see `kinds.py`.
+    A row without a `kind` holds the rules of an app; see `rule_kinds.py`.
     """
 
     code = models.CharField(max_length=30)

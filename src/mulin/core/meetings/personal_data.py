@@ -21,7 +21,7 @@ from mulin.core.people import personal_data
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 from mulin.core.records.days import to_local_date
-from mulin.core.records.sealed import redact_sealed_texts
+from mulin.core.records.sealed_texts import redact_sealed_texts
 
 ERASED_NAME = "（已删除）"
 

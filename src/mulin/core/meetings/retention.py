@@ -14,9 +14,9 @@ from mulin.core.meetings.models import Attendance, Listed, Objection
 from mulin.core.meetings.personal_data import ERASED_NAME
 from mulin.core.places.queries import build_village_filter
 from mulin.core.records import retention
-from mulin.core.records.provisions import VILLAGES_EXEMPT
 from mulin.core.records.retention import FOREVER, RetentionCategory, compute_retention_cutoff
-from mulin.core.records.sealed import redact_sealed_texts
+from mulin.core.records.retention_laws import VILLAGES_EXEMPT
+from mulin.core.records.sealed_texts import redact_sealed_texts
 
 
 def _list_expired_meeting_names(now: datetime, days: int) -> Sequence[Any]:

@@ -15,7 +15,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.events import ConsentWithdrawn
 from mulin.core.gate import Viewer
-from mulin.core.notifications import hearing, kinds, ports, rules
+from mulin.core.notifications import backends, delivery_records, kinds, rules
 from mulin.core.notifications.models import (
     BY_NAME,
     DELIVERED_OUTCOMES,
@@ -26,14 +26,14 @@ from mulin.core.notifications.models import (
     Wish,
 )
 from mulin.core.notifications.policies import build_not_withheld_filter, build_worker_scope_filter
-from mulin.core.notifications.short_forms import ShortMessage
+from mulin.core.notifications.template_fields import ShortMessage
 from mulin.core.people import queries as people
 from mulin.core.people.models import Person, Purpose
 from mulin.core.refusals import Refusal
 
 SHORT_ID_LENGTH = 8  # digits of its uuid that name a message among those of one person
 MANUAL_CHANNELS = (Channel.CALL, Channel.VISIT)  # done by people
-REMOTE_CHANNELS = (Channel.CALL, *ports.GATEWAY_SETTINGS)
+REMOTE_CHANNELS = (Channel.CALL, *backends.GATEWAY_SETTINGS)
 
 
 @dataclass(frozen=True)
@@ -97,7 +97,9 @@ def _choose_channel_and_pace(
         return (Channel.CALL if draft.phone else Channel.VISIT if sought else Channel.NONE), Pace.ONCE
     phone, way, pace, refused = known[draft.person.pk]
     # A worker calls instead if the gateway is not configured, or if an awaited message has no channel.
-    if (way in ports.GATEWAY_SETTINGS and ports.find_channel_backend(way) is None) or (awaited and way == Channel.NONE):
+    if (way in backends.GATEWAY_SETTINGS and backends.find_channel_backend(way) is None) or (
+        awaited and way == Channel.NONE
+    ):
         way = Channel.CALL
     if (
         way in REMOTE_CHANNELS
@@ -194,21 +196,23 @@ def set_notification_preference(
     """Set a person's notification channel and frequency, and reroute the pending notifications."""
     if str(person.uuid) != by.person and not by.can("people.edit", person.place_path):
         raise Http404
-    if way not in dict(ports.list_available_channels()):
+    if way not in dict(backends.list_available_channels()):
         raise Refusal(_("这里还不能用这个办法，请选别的。"))
     if pace not in Pace.values:
         raise Refusal(_("请选多久告诉一次。"))
     kept = address.strip()[:120]
-    if way == Channel.WECHAT and ports.find_wechat_oauth_backend() and not ports.OPENID.fullmatch(kept):
+    if way == Channel.WECHAT and backends.find_wechat_oauth_backend() and not backends.OPENID.fullmatch(kept):
         kept = Wish.objects.filter(person=person, way=way).values_list("address", flat=True).first() or ""
-        if not ports.OPENID.fullmatch(kept):
+        if not backends.OPENID.fullmatch(kept):
             raise Refusal(_("要发微信，请先扫这一页上的码绑定。只写微信号发不到。"))
     if way in {Channel.EMAIL, Channel.WECHAT} and not kept:
         raise Refusal(_("请写上邮箱或者微信号。"))
     if way in {Channel.CALL, Channel.SMS} and not person.phone:
         raise Refusal(_("登记里没有电话号码，请先补上，或者选上门。"))
     with transaction.atomic():
-        unchanged = Wish.objects.filter(person=person, way=way, address=kept).exists() and way in ports.GATEWAY_SETTINGS
+        unchanged = (
+            Wish.objects.filter(person=person, way=way, address=kept).exists() and way in backends.GATEWAY_SETTINGS
+        )
         row, _made = Wish.objects.update_or_create(
             person=person,
             defaults={"way": way, "address": kept, "pace": pace, "set_at": now, "set_by": by.ref},
@@ -241,7 +245,7 @@ def _mark_shown_messages_heard(rows: QuerySet[Notification], said: str, outcome:
     unheard = rows.exclude(outcome__in=DELIVERED_OUTCOMES).order_by("pk")
     shown = [row for row in unheard if row.uuid.hex[:SHORT_ID_LENGTH] in names]
     kinds.refresh_notification_wording(shown, now)
-    hearing.mark_notifications_delivered(shown, outcome=outcome, by_ref=by.ref, now=now)
+    delivery_records.mark_notifications_delivered(shown, outcome=outcome, by_ref=by.ref, now=now)
     return len(shown)
 
 
@@ -259,7 +263,9 @@ def record_contact_attempt(*, numbers: Sequence[str], reached: bool, by: Viewer,
         else:
             changed = hers.filter(done_at=None).update(tries=F("tries") + 1)
             if reached:
-                hearing.mark_pending_as_delivered(hers, outcome=Notification.Outcome.TOLD, by_ref=by.ref, now=now)
+                delivery_records.mark_pending_as_delivered(
+                    hers, outcome=Notification.Outcome.TOLD, by_ref=by.ref, now=now
+                )
     if not changed:
         raise Http404
     return changed
@@ -276,12 +282,12 @@ def mark_notifications_read(*, person: Person, said: str, by: Viewer, now: datet
 def close_pending_notifications(*, number: str, by: Viewer, now: datetime) -> None:
     """Mark a number's pending notifications as delivered, because the recipient has already acted."""
     rows = Notification.objects.filter(number=number)
-    hearing.mark_pending_as_delivered(rows, outcome=Notification.Outcome.TOLD, by_ref=by.ref, now=now)
+    delivery_records.mark_pending_as_delivered(rows, outcome=Notification.Outcome.TOLD, by_ref=by.ref, now=now)
 
 
 def withdraw_news(*, number: str, about: str, now: datetime) -> None:
     """Let the waiting messages to the person behind `number` about one subject lapse."""
-    hearing.lapse_waiting(Notification.objects.filter(number=number, about=about), now)
+    delivery_records.lapse_waiting(Notification.objects.filter(number=number, about=about), now)
 
 
 def expire_stale_notifications(*, now: datetime) -> int:
@@ -289,6 +295,8 @@ def expire_stale_notifications(*, now: datetime) -> int:
     waiting = Notification.objects.filter(done_at=None)
     old = Q(stale_at=None, at__lt=now - rules.MAX_PENDING_AGE) & ~Q(kind__in=kinds.list_awaited_kinds())
     rows = waiting.filter(old | Q(stale_at__lte=now))
-    dropped = hearing.lapse_waiting(rows, now) if rows.exists() else 0
+    dropped = delivery_records.lapse_waiting(rows, now) if rows.exists() else 0
     reworded = list(waiting.filter(RECIPIENT_NOT_DEPARTED, kind__in=kinds.list_reworded_kinds()))
-    return dropped + hearing.lapse_outdated_rows(reworded, kinds.refresh_notification_wording(reworded, now), now)
+    return dropped + delivery_records.lapse_outdated_rows(
+        reworded, kinds.refresh_notification_wording(reworded, now), now
+    )

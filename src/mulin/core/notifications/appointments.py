@@ -15,7 +15,7 @@ from typing import Any
 from django.db.models import Q, QuerySet
 
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.notifications import actions, direct, kinds
+from mulin.core.notifications import actions, direct_recipients, kinds
 from mulin.core.notifications.actions import REMOTE_CHANNELS, Addressee, MessageDetails
 from mulin.core.notifications.date_wording import DateBelief, DateWordingStyle, Slot, compose_date_message
 from mulin.core.notifications.kinds import MessageWording
@@ -59,7 +59,7 @@ class DateChangeNotice:
     draft: Addressee
     subject: AppointmentSubject
     change: DateChange
-    app: str = direct.APP
+    app: str = direct_recipients.APP
 
     @property
     def account(self) -> tuple[str, object]:
@@ -71,7 +71,11 @@ def build_notices_for_people(
     people: Iterable[Person | None], subject: AppointmentSubject, change: DateChange
 ) -> list[DateChangeNotice]:
     """Return a notice of the same change of date for each of the given residents."""
-    return [DateChangeNotice(direct.build_person_addressee(person), subject, change) for person in people if person]
+    return [
+        DateChangeNotice(direct_recipients.build_person_addressee(person), subject, change)
+        for person in people
+        if person
+    ]
 
 
 def register(*styles: DateWordingStyle) -> None:

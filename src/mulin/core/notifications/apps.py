@@ -15,25 +15,25 @@ class NotificationsConfig(AppConfig):
         from mulin.core import events  # noqa: PLC0415
         from mulin.core.notifications import (  # noqa: PLC0415
             actions,
+            arrangement_checks,
             contacts,
             delivery,
-            direct,
+            direct_recipients,
             merging,
-            owed,
             personal_data,
             policies,
             profile,
             retention,
-            watching,
+            tasks,
         )
 
         policies.register_policies()
-        watching.register_setback_policy()
+        arrangement_checks.register_setback_policy()
         personal_data.register_personal_data()
         merging.register_merging()
         retention.register_retention()
         delivery.register_delivery_job()
-        owed.register_tasks()
+        tasks.register_tasks()
         profile.register_profile_sections()
-        contacts.register(direct.APP, direct.resolve_direct_contacts)
+        contacts.register(direct_recipients.APP, direct_recipients.resolve_direct_contacts)
         events.subscribe(events.ConsentWithdrawn, actions.on_consent_withdrawn)

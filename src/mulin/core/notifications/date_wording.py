@@ -10,9 +10,9 @@ from functools import partial
 from itertools import pairwise
 from typing import NamedTuple
 
-from mulin.core.news import ensure_full_stop, format_chinese_date, format_chinese_datetime
 from mulin.core.notifications.kinds import MessageWording
-from mulin.core.notifications.short_forms import ShortMessage, TemplateKind, format_brief_time
+from mulin.core.notifications.template_fields import ShortMessage, TemplateKind, format_brief_time
+from mulin.core.publications.news import ensure_full_stop, format_chinese_date, format_chinese_datetime
 from mulin.core.records.days import ZONE
 
 NOON, EVENING = 12, 18

@@ -11,8 +11,9 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core import jobs
 from mulin.core.gate import SYSTEM
 from mulin.core.jobs.work import JobRun
-from mulin.core.notifications import confidential, hearing, kinds, ports, rules
+from mulin.core.notifications import backends, confidential, delivery_records, kinds, rules
 from mulin.core.notifications.actions import MANUAL_CHANNELS
+from mulin.core.notifications.backends import GATEWAY_SETTINGS, TemplateBackend, find_channel_backend
 from mulin.core.notifications.message import (
     Message,
     RefusedError,
@@ -21,7 +22,6 @@ from mulin.core.notifications.message import (
     conceal_message_content,
 )
 from mulin.core.notifications.models import RECIPIENT_NOT_DEPARTED, Channel, Notification, Wish
-from mulin.core.notifications.ports import GATEWAY_SETTINGS, TemplateBackend, find_channel_backend
 
 JOB_NAME = "notifications.deliver"
 BATCH_SIZE = 200
@@ -87,7 +87,7 @@ def _claim_for_sending(group: list[Notification], now: datetime) -> list[Notific
     last = {row.about: row.pk for row in fresh if row.pk in wanted and row.ready_at <= now}
     due = [row for row in fresh if row.pk <= last.get(row.about, 0)]
     rows = kinds.refresh_notification_wording(due, now)
-    hearing.lapse_outdated_rows(due, rows, now)
+    delivery_records.lapse_outdated_rows(due, rows, now)
     for row in rows:
         row.tries += 1
         row.ready_at = rules.compute_retry_time(now, row.tries)
@@ -97,17 +97,17 @@ def _claim_for_sending(group: list[Notification], now: datetime) -> list[Notific
 
 
 def _compose_gateway_messages(
-    rows: list[Notification], gateway: ports.GatewayBackend | None
+    rows: list[Notification], gateway: backends.GatewayBackend | None
 ) -> list[tuple[list[Notification], Message]]:
     """Compose one message for all rows, or one for each if only that carries them in full."""
     to = _get_recipient_address(rows[0])
     message = compose_gateway_message(rows, to)
     # Confidential content never goes by SMS. The concealed message is not whole, so a worker follows up.
     if rows[0].way == Channel.SMS and confidential.find_confidential_numbers({row.about for row in rows}):
-        return [(rows, ports.fit_message_to_backend(gateway, conceal_message_content(message)))]
-    together = ports.fit_message_to_backend(gateway, message)
+        return [(rows, backends.fit_message_to_backend(gateway, conceal_message_content(message)))]
+    together = backends.fit_message_to_backend(gateway, message)
     if not together.whole and len(rows) > 1:
-        apart = [([row], ports.fit_message_to_backend(gateway, compose_gateway_message([row], to))) for row in rows]
+        apart = [([row], backends.fit_message_to_backend(gateway, compose_gateway_message([row], to))) for row in rows]
         if all(one.whole for _rows, one in apart):
             return apart
     return [(rows, together)]
@@ -128,7 +128,7 @@ def _send_message_group(group: list[Notification], now: datetime) -> None:
     gateway, unsent = find_channel_backend(group[0].way), list(group)
     try:
         for rows, message in _compose_gateway_messages(group, gateway):
-            ports.send_through_backend(gateway, message)
+            backends.send_through_backend(gateway, message)
             unsent = unsent[len(rows) :]
             _record_send_result(rows, message, now)
     except Exception as fault:  # whatever a gateway raises, the others are still sent and this person is still told
@@ -152,7 +152,9 @@ def _record_send_result(rows: list[Notification], message: Message, now: datetim
     _fall_back_to_call_or_visit([row for row in rows if row not in sent], now)
     if sent:
         _filter_still_pending(sent).update(ready_at=now)
-        hearing.mark_notifications_delivered(sent, outcome=Notification.Outcome.SENT, by_ref=SYSTEM.ref, now=now)
+        delivery_records.mark_notifications_delivered(
+            sent, outcome=Notification.Outcome.SENT, by_ref=SYSTEM.ref, now=now
+        )
 
 
 def register_delivery_job() -> None:

@@ -18,8 +18,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop, ngettext, pgettext
 
 from mulin.core.access.actions import log_access
-from mulin.core.exports import Disclosure
-from mulin.core.language import is_english_active
+from mulin.core.exports.disclosure import Disclosure
+from mulin.core.exports.pdf_response import render_pdf_response
+from mulin.core.i18n.language import is_english_active
 from mulin.core.notifications import actions, queries
 from mulin.core.notifications.forms import NotificationPreferenceForm
 from mulin.core.notifications.models import Channel
@@ -27,11 +28,10 @@ from mulin.core.notifications.profile import CHANNEL_LABELS
 from mulin.core.notifications.queries import RecipientRow
 from mulin.core.notifications.table import build_recipient_export_rows
 from mulin.core.notifications.views import build_preference_form_context
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.pdf_response import render_pdf_response
 from mulin.core.people.record_desk import build_person_page_subject, get_person_or_404
 from mulin.core.places.queries import find_community_of_path, find_subdistrict, get_duty_phone
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
     BulkAction,

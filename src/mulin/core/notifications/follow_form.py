@@ -15,11 +15,11 @@ from django.utils.translation import gettext_lazy
 from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.notifications import following
 from mulin.core.notifications.models import Follow
-from mulin.core.pages import Request
 from mulin.core.people.models import Person
 from mulin.core.records.models import Thread
 from mulin.core.refusals import require
-from mulin.core.submit import refusal_as_form_error
+from mulin.core.web.pages import Request
+from mulin.core.web.submit import refusal_as_form_error
 
 
 class FollowForm(forms.Form):

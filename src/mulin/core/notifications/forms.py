@@ -7,8 +7,8 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.notifications.backends import find_channel_backend, find_wechat_oauth_backend, list_available_channels
 from mulin.core.notifications.models import Channel, Pace
-from mulin.core.notifications.ports import find_channel_backend, find_wechat_oauth_backend, list_available_channels
 
 
 class NotificationPreferenceForm(forms.Form):

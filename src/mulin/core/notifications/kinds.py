@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from mulin.core.notifications.models import Notification
-from mulin.core.notifications.short_forms import ShortMessage
+from mulin.core.notifications.template_fields import ShortMessage
 from mulin.core.registry import Registry
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from mulin.core.notifications import hearing, personal
+from mulin.core.notifications import delivery_records, private_notices
 from mulin.core.people import life_events
 from mulin.core.people.life_events import OnMerge, build_dormant_link
 from mulin.core.people.models import Person
@@ -16,15 +16,17 @@ class Messenger:
 
     def tell(self, people: Sequence[Person], about: str, text: str, now: datetime) -> None:
         """Queue the same text for each of the given people."""
-        personal.queue_personal_notes([personal.PersonalNote(person, about, text) for person in people], now=now)
+        private_notices.queue_personal_notes(
+            [private_notices.PersonalNote(person, about, text) for person in people], now=now
+        )
 
     def withdraw(self, about: str, now: datetime) -> list[Person]:
         """Cancel the pending messages about a reference; return the people who already received one."""
-        personal.withdraw_pending_notes([about], now=now)
+        private_notices.withdraw_pending_notes([about], now=now)
         return list(
-            Person.with_guests.filter(pk__in=hearing.list_delivered_notifications([about]).values("person")).order_by(
-                "pk"
-            )
+            Person.with_guests.filter(
+                pk__in=delivery_records.list_delivered_notifications([about]).values("person")
+            ).order_by("pk")
         )
 
 

@@ -10,7 +10,7 @@ from datetime import datetime
 
 from mulin.core.notifications import links
 from mulin.core.notifications.models import Notification
-from mulin.core.notifications.short_forms import ShortMessage, TemplateKind
+from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
 from mulin.core.places.queries import find_community_of_path, find_subdistrict, get_duty_phone
 from mulin.core.records.days import ZONE
 

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Protocol, runtime_checkable
 
 from django.http import Http404
 
-from mulin.core.notifications import ports
+from mulin.core.notifications import backends
 from mulin.core.notifications.models import Channel
 
 if TYPE_CHECKING:
@@ -31,7 +31,7 @@ class TwoWayAccount(Protocol):
 
 def find_official_account() -> TwoWayAccount | None:
     """Return the WeChat official account, or None if the settings do not enable receiving."""
-    found = ports.find_channel_backend(Channel.WECHAT)
+    found = backends.find_channel_backend(Channel.WECHAT)
     return found if isinstance(found, TwoWayAccount) and found.envelope else None
 
 

@@ -9,7 +9,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core.gate import Viewer
-from mulin.core.notifications import direct
+from mulin.core.notifications import direct_recipients
 from mulin.core.notifications.models import Follow, Notification, Wish
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
@@ -28,7 +28,10 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for row in Notification.objects.filter(person=person).exclude(text="").order_by("pk"):
         state = str(row.get_outcome_display()) or _("还没说到")
         yield PersonalDataRow(
-            row.at, f"{row.get_way_display()} · {state}", row.text, row.about if row.app == direct.APP else row.number
+            row.at,
+            f"{row.get_way_display()} · {state}",
+            row.text,
+            row.about if row.app == direct_recipients.APP else row.number,
         )
 
 

@@ -11,10 +11,10 @@ from django.utils.translation import gettext_lazy, pgettext_lazy
 
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.notifications import direct, queries
+from mulin.core.notifications import direct_recipients, queries
 from mulin.core.notifications.models import Channel, Notification, Wish
-from mulin.core.people import dealings, profile
-from mulin.core.people.dealings import HistoryItem, Topic
+from mulin.core.people import history, profile
+from mulin.core.people.history import HistoryItem, Topic
 from mulin.core.people.models import Person
 from mulin.core.workbench import Cell, Link
 from mulin.core.workbench.action_pages import Text
@@ -38,7 +38,9 @@ OUTCOMES: dict[str, Text] = {
 
 def _list_notifications(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
     for row in gate.filter_visible(queries.list_person_notifications(person), viewer, "list")[:most]:
-        text = row.text if row.app == direct.APP else f"{row.text} {row.about}"  # only these have a reference number
+        text = (
+            row.text if row.app == direct_recipients.APP else f"{row.text} {row.about}"
+        )  # only these have a reference number
         yield HistoryItem(row.at, OUTCOMES[row.outcome], text, str(CHANNEL_LABELS[row.way]))
 
 
@@ -55,5 +57,5 @@ def _build_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.Pr
 
 def register_profile_sections() -> None:
     """Add notifications to the history and the profile of a resident's record."""
-    dealings.register("notifications", _list_notifications, Topic.NOTICES)
+    history.register("notifications", _list_notifications, Topic.NOTICES)
     profile.register("notifications", _build_profile)

@@ -10,7 +10,7 @@ from django.db.models import CharField, Count, F, Max, Min, Q, QuerySet
 from django.db.models.functions import Cast, Coalesce
 
 from mulin.core.gate import Viewer
-from mulin.core.notifications import direct, kinds, rules
+from mulin.core.notifications import direct_recipients, kinds, rules
 from mulin.core.notifications.actions import MANUAL_CHANNELS, encode_shown_message_ids
 from mulin.core.notifications.contacts import Contact, resolve_contacts
 from mulin.core.notifications.models import DATE_KIND_PREFIX, RECIPIENT_NOT_DEPARTED, Channel, Notification
@@ -54,7 +54,7 @@ class RecipientRow:
     @property
     def shown_number(self) -> str:
         """Return a register number to display: the recipient's own, or that of the message's subject."""
-        return next((one.number for one in self.texts if one.app != direct.APP), self.texts[0].about)
+        return next((one.number for one in self.texts if one.app != direct_recipients.APP), self.texts[0].about)
 
 
 def list_waiting_recipients(viewer: Viewer, way: str = "") -> QuerySet[Notification, dict[str, Any]]:

@@ -7,7 +7,7 @@ from datetime import datetime
 
 from django.db.models import QuerySet
 
-from mulin.core.notifications import actions, hearing
+from mulin.core.notifications import actions, delivery_records
 from mulin.core.notifications.actions import Addressee
 from mulin.core.notifications.models import DATE_KIND_PREFIX, DELIVERED_OUTCOMES, Notification
 
@@ -21,7 +21,7 @@ def list_notifications_created_at(about: str, at: datetime) -> QuerySet[Notifica
 
 def retract_notifications(rows: QuerySet[Notification], *, text: str, now: datetime) -> int:
     """Cancel pending messages and send `text` to those who already got one; return how many they are."""
-    hearing.lapse_waiting(rows, now)
+    delivery_records.lapse_waiting(rows, now)
     got = rows.filter(outcome__in=DELIVERED_OUTCOMES).select_related("person").order_by("pk")
     heard = {row.person_id or row.number: row for row in got}
     for row in heard.values():

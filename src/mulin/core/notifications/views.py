@@ -16,14 +16,14 @@ from django.views.decorators.cache import never_cache
 from mulin.core import gate
 from mulin.core.access import qr
 from mulin.core.gate import Viewer
-from mulin.core.notifications import actions, following, linking, links, ports, queries
+from mulin.core.notifications import actions, backends, following, links, queries, wechat_linking
 from mulin.core.notifications.forms import NotificationPreferenceForm
 from mulin.core.notifications.models import DELIVERED_OUTCOMES, Channel, Notification, Wish
 from mulin.core.notifications.policies import build_not_withheld_filter
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
 from mulin.core.people.queries import get_signed_in_resident
-from mulin.core.submit import get_form_status_code, refusal_as_form_error
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 
 PAGE_SIZE = 20
 
@@ -32,8 +32,8 @@ def build_preference_form_context(request: Request, person: Person) -> tuple[dic
     """Return the initial values of a person's preference form, and the context for the WeChat QR code."""
     row = Wish.objects.filter(person=person).first()
     initial = {"way": row.way, "address": row.address, "pace": row.pace} if row else {"way": Channel.CALL}
-    link = linking.build_wechat_link(request, person)
-    linked = bool(link and row and row.way == Channel.WECHAT and ports.OPENID.fullmatch(row.address))
+    link = wechat_linking.build_wechat_link(request, person)
+    linked = bool(link and row and row.way == Channel.WECHAT and backends.OPENID.fullmatch(row.address))
     context = {"link": link, "linked": linked, "qr": qr.render_qr_svg(link, _("绑定微信")) if link else ""}
     return {**initial, "address": ""} if linked else initial, context
 

@@ -16,17 +16,17 @@ class PeopleConfig(AppConfig):
         from mulin.core.people import (  # noqa: PLC0415
             entry_text,
             facts,
-            history,
-            life_checks,
-            owed,
+            life_event_checks,
+            own_history,
             own_life_events,
             own_merging,
             own_personal_data,
+            participation,
             policies,
             retention,
             search,
             sensitive_data,
-            taking_part,
+            tasks,
         )
         from mulin.core.records import entry_text as records_entry_text  # noqa: PLC0415
 
@@ -35,12 +35,12 @@ class PeopleConfig(AppConfig):
         own_merging.register_merging()
         own_life_events.register_life_events()
         autodiscover_modules("life_events")
-        life_checks.register_checks()
+        life_event_checks.register_checks()
         sensitive_data.register_sensitive_data()
         retention.register_retention()
-        owed.register_tasks()
-        history.register_history()
+        tasks.register_tasks()
+        own_history.register_history()
         facts.register_builtin_facts()
         search.register_search()
-        taking_part.register_participation_indicator()
+        participation.register_participation_indicator()
         records_entry_text.register((entry_text.KIND, entry_text.LIST_KIND), entry_text.describe_people_entry)

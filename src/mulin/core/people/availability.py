@@ -12,7 +12,7 @@ from datetime import datetime
 
 from django.utils.translation import gettext as _
 
-from mulin.core.language import format_short_date
+from mulin.core.i18n.language import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.refusals import Refusal

@@ -7,7 +7,7 @@ from datetime import date, datetime
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
-from mulin.core.language import format_short_date
+from mulin.core.i18n.language import format_short_date
 from mulin.core.people.ages import compute_age
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place

@@ -10,12 +10,12 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.people import actions, queries, which
+from mulin.core.people import actions, disambiguation, queries
 from mulin.core.people.forms import ConsentForm, ConsentWithdrawalForm, DelegationForm
 from mulin.core.people.models import Delegation, Person
 from mulin.core.people.record_desk import build_person_page_subject, get_person_or_404
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_action
 
 
@@ -67,9 +67,9 @@ def add_delegation(request: Request, uuid: UUID) -> HttpResponse:
         data = form.cleaned_data
         typed = f"{data['delegate']} {data['delegate_door']}".strip()
         named = queries.find_people_by_typed_name(typed, viewer)[1]
-        like = named or list(queries.search_people(typed, viewer=viewer)[: which.MOST + 1])
+        like = named or list(queries.search_people(typed, viewer=viewer)[: disambiguation.MOST + 1])
         delegate = (
-            which.resolve_person_or_ask(form, "delegate", like, sure=bool(named))
+            disambiguation.resolve_person_or_ask(form, "delegate", like, sure=bool(named))
             if like
             else queries.get_person_by_typed_name(typed, viewer)
         )

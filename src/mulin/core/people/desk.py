@@ -14,8 +14,8 @@ from django.utils.translation import gettext as _
 
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.people import actions, which
+from mulin.core.parsing import parse_uuid
+from mulin.core.people import actions, disambiguation
 from mulin.core.people.departures import list_departure_consequences
 from mulin.core.people.forms import DepartureForm, EditPersonForm, NewPersonForm, PersonForm, ResidentReturnForm
 from mulin.core.people.models import Person
@@ -32,8 +32,8 @@ from mulin.core.places.queries import (
 from mulin.core.places.table import HomeAddressFormatter
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require
-from mulin.core.submit import INVALID_FORM_STATUS, refusal_as_form_error
-from mulin.core.typed import parse_uuid
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error
 from mulin.core.workbench import Action, ActionSubject, render_action, serve_action
 from mulin.core.workbench.action_pages import get_requested_action
 
@@ -81,15 +81,19 @@ def add_resident(request: Request) -> HttpResponse:
             place=place,
             phone=data["phone"],
             birth_year=data["birth_year"],
-            another=data["another"] or which.is_none_of_them_answer(data["person"], data["name"], data["door"]),
+            another=data["another"]
+            or disambiguation.is_none_of_them_answer(data["person"], data["name"], data["door"]),
             key=data["key"],
             by=viewer,
             now=timezone.now(),
         )
-        person = found.person or which.find_chosen_person(data["person"], found.candidates)
+        person = found.person or disambiguation.find_chosen_person(data["person"], found.candidates)
         if person is None:
-            which.add_person_choice_field(
-                form, "person", found.candidates, other=which.build_none_of_them_answer(data["name"], data["door"])
+            disambiguation.add_person_choice_field(
+                form,
+                "person",
+                found.candidates,
+                other=disambiguation.build_none_of_them_answer(data["name"], data["door"]),
             )
             form.order_fields(["person"])
             return _render_invalid_form(request, subject, action, form)

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from itertools import groupby
 
-from mulin.core.places.normal import build_natural_sort_key
+from mulin.core.places.normalization import build_natural_sort_key
 
 WIDEST = 6  # doors side by side; a wider building gets several tables
 MOST_ON_A_FLOOR = 30  # 145 is rather house 145 than door 45 of the first floor

@@ -7,10 +7,10 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.fields import DayField, PhoneField, TokenField, YearField
-from mulin.core.people import which
+from mulin.core.forms.fields import DayField, PhoneField, TokenField, YearField
+from mulin.core.people import disambiguation
+from mulin.core.people.actions.data_requests import FIELDS, LONGEST, Correction
 from mulin.core.people.actions.delegations import DELEGABLE_PURPOSES
-from mulin.core.people.actions.rights import FIELDS, LONGEST, Correction
 from mulin.core.people.models import DataRequest, Purpose
 from mulin.core.places.fields import DoorField
 from mulin.core.places.models import Place
@@ -36,7 +36,7 @@ class NewPersonForm(PersonForm):
     """The form for a new resident; `person` picks an existing namesake, and `another` rejects them all."""
 
     phone = PhoneField()
-    person = forms.CharField(required=False, max_length=which.LONGEST_ANSWER, widget=forms.HiddenInput)
+    person = forms.CharField(required=False, max_length=disambiguation.LONGEST_ANSWER, widget=forms.HiddenInput)
     another = forms.BooleanField(required=False, widget=forms.HiddenInput)
     key = TokenField(required=False)
 

@@ -15,15 +15,15 @@ from typing import Any
 from django.db import transaction
 from django.db.models import Exists, OuterRef, Q, QuerySet
 
+from mulin.core.parsing import normalize_input
 from mulin.core.people import phone as phones
 from mulin.core.people import queries
 from mulin.core.people.models import Different, Person
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Place
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import get_community_path
 from mulin.core.registry import Registry
-from mulin.core.typed import normalize_input
 
 LONGEST_NAME = 120
 _NUMBER = re.compile(r"\+?\d[\d -]{5,}\d")

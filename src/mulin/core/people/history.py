@@ -1,41 +1,73 @@
-"""The history items that come from a resident's own record: registration, departure, consents, requests."""
+"""A resident's history from every app, newest first, as far as the viewer may see it.
+
+An app registers its part in `AppConfig.ready`. Each part asks the gate for its own rows.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, replace
+from datetime import datetime
+from heapq import merge
+from itertools import islice
 
-from django.urls import reverse
-from django.utils.translation import gettext as _
+from django.db.models import TextChoices
+from django.utils.functional import Promise
+from django.utils.translation import pgettext_lazy
 
-from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.language import format_short_date
-from mulin.core.people import dealings, queries
-from mulin.core.people.dealings import HistoryItem
-from mulin.core.people.models import Consent, Person
-from mulin.core.records.days import start_of_day
+from mulin.core.people.models import Person
+from mulin.core.registry import Registry
 
 
-def _list_record_events(person: Person, viewer: Viewer) -> Iterator[HistoryItem]:
-    yield HistoryItem(person.added_at, _("建立档案"), "")
-    if person.left_on:
-        since = _("%(day)s起不在这里住") % {"day": format_short_date(person.left_on)}
-        since = _("日期不详") if person.left_day_unknown else since
-        yield HistoryItem(person.left_noted_at or start_of_day(person.left_on), _("迁出或去世登记"), since)
-    for consent in gate.filter_visible(Consent.objects.filter(person=person), viewer, "read"):
-        yield HistoryItem(consent.given_at, _("授权同意"), consent.get_purpose_display())
-        if consent.withdrawn_at:
-            yield HistoryItem(consent.withdrawn_at, _("撤回授权"), consent.get_purpose_display())
-    for row in queries.list_data_requests(viewer).filter(person=person):
-        url = reverse("access:request", args=[row.uuid])
-        yield HistoryItem(
-            row.asked_at, _("资料申请"), f"{row.get_kind_display()} · {row.thread.number}", row.status, url
-        )
+class Topic(TextChoices):
+    """The tabs of a resident's history timeline."""
+
+    REQUESTS = "requests", pgettext_lazy("timeline", "诉求")
+    VISITS = "visits", pgettext_lazy("timeline", "走访")
+    NOTICES = "notices", pgettext_lazy("timeline", "通知")
+    ACTIVITIES = "activities", pgettext_lazy("timeline", "活动")
+    OTHER = "other", pgettext_lazy("timeline", "其他")
 
 
-def _list_latest_record_events(person: Person, viewer: Viewer, most: int) -> list[HistoryItem]:
-    return sorted(_list_record_events(person, viewer), key=lambda one: one.at, reverse=True)[:most]
+ICONS = dict(zip(Topic, ("inbox", "hand-heart", "megaphone", "users-round", "file-text"), strict=True))
 
 
-def register_history() -> None:
-    dealings.register("people", _list_latest_record_events)
+@dataclass(frozen=True)
+class HistoryItem:
+    """One item in a resident's history: its time, type, text, current status and link.
+
+    `stands` is the status in words that can be read out. `slip` is the register number for which a receipt
+    may be printed, and `wrong` the URL at which the item is reassigned to another person. `quoted` means the
+    text is the resident's own words, `private` that only this viewer sees the item.
+    """
+
+    at: datetime
+    what: str | Promise
+    text: str
+    stands: str = ""
+    url: str = ""
+    slip: str = ""
+    wrong: str = ""
+    icon: str = ""  # that of its topic, if empty
+    quoted: bool = False
+    private: bool = False
+
+
+HistorySource = Callable[[Person, Viewer, int], Iterable[HistoryItem]]
+_SOURCES: Registry[str, tuple[HistorySource, Topic]] = Registry()
+
+
+def register(name: str, source: HistorySource, topic: Topic = Topic.OTHER) -> None:
+    """Register an app's function that returns a person's latest history items for a viewer, newest first."""
+    _SOURCES.add(name, (source, topic))
+
+
+def list_person_history(person: Person, viewer: Viewer, most: int, topic: str = "") -> list[HistoryItem]:
+    """Return a person's latest history items from all apps, or of one topic, newest first."""
+    parts = [
+        [replace(one, icon=one.icon or ICONS[its]) for one in source(person, viewer, most)]
+        for source, its in _SOURCES.values()
+        if topic in {"", its}
+    ]
+    return list(islice(merge(*parts, key=lambda one: one.at, reverse=True), most))

@@ -12,7 +12,7 @@ from django.db.models import QuerySet
 from mulin.core.gate import Viewer
 from mulin.core.people import encryption
 from mulin.core.people.models import SENSITIVE, IdentityNumber, Person
-from mulin.core.people.sensitive import authorize_sensitive_read, split_into_batches
+from mulin.core.people.sensitive_reads import authorize_sensitive_read, split_into_batches
 
 BATCH_SIZE = 2000  # numbers encrypted anew in one transaction
 

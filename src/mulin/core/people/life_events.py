@@ -15,8 +15,8 @@ from typing import Any, Protocol
 
 from django.db.models import QuerySet
 
+from mulin.core.db.labels import get_stored_label
 from mulin.core.gate import Viewer
-from mulin.core.labels import get_stored_label
 from mulin.core.people import merging
 from mulin.core.people.models import Person, Vacancy
 from mulin.core.registry import Registry

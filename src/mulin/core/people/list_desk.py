@@ -11,12 +11,11 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop, pgettext
 
-from mulin.core.exports import Disclosure, iter_column_uuids
+from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.people import profile
 from mulin.core.people.badges import Badge, list_badges
-from mulin.core.people.calling import build_call_cell
+from mulin.core.people.call_button import build_call_cell
 from mulin.core.people.cells import build_visit_cell, describe_age, get_home_url
 from mulin.core.people.list_query import ResidentQuery
 from mulin.core.people.models import SENSITIVE, Person
@@ -24,6 +23,7 @@ from mulin.core.people.table import build_resident_export_rows
 from mulin.core.places.queries import get_community_path, list_communities, list_permitted_communities
 from mulin.core.practices.state import get_feature_switches
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     BulkAction,
     Cell,

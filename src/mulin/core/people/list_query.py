@@ -12,8 +12,7 @@ from django import forms
 from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
-from mulin.core.fields import DayField, WholeNumberField
-from mulin.core.pages import Request
+from mulin.core.forms.fields import DayField, WholeNumberField
 from mulin.core.people import facts, queries
 from mulin.core.people.facts import Condition, FactContext, Selection, SelectionResult
 from mulin.core.people.facts.ages import OLDEST
@@ -24,9 +23,10 @@ from mulin.core.places.grid_filters import PARAMETER as GRID
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.list_filters import build_compound_filters
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.normal import build_natural_sort_key
+from mulin.core.places.normalization import build_natural_sort_key
 from mulin.core.places.queries import list_permitted_communities
 from mulin.core.refusals import Refusal, catch_refusal
+from mulin.core.web.pages import Request
 from mulin.core.workbench import ChoiceFilter, SearchFilter
 from mulin.core.workbench.action_pages import Text
 from mulin.core.workbench.filters import FieldsFilter, Filter, FilterForm

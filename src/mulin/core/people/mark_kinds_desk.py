@@ -14,14 +14,14 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core import gate
-from mulin.core.fields import WholeNumberField
+from mulin.core.forms.fields import WholeNumberField
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.people import entry_text
 from mulin.core.people.actions import mark_kinds as actions
 from mulin.core.people.mark_kinds import list_visible_mark_kinds
 from mulin.core.people.models import APPROVE, SENSITIVE, Mark, MarkKind
 from mulin.core.places.models import Kind, Place
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Cell, Column, Link, Listing, Record, serve_list, serve_record
 
 

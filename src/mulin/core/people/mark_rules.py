@@ -9,7 +9,7 @@ from datetime import date
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal
 
 _FORBIDDEN = (

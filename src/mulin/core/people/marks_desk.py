@@ -17,18 +17,18 @@ from django.utils.translation import gettext_lazy, gettext_noop
 from django.views.decorators.cache import never_cache
 
 from mulin.core import gate
-from mulin.core.fields import DayField
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.forms.fields import DayField
 from mulin.core.people.actions import marks as actions
-from mulin.core.people.calling import build_call_cell
+from mulin.core.people.call_button import build_call_cell
 from mulin.core.people.mark_kinds import get_mark_kinds_by_code, list_mark_kinds_at, list_visible_mark_kinds
 from mulin.core.people.marks import list_marks_due_for_review
 from mulin.core.people.models import SENSITIVE, Mark, MarkKind
 from mulin.core.people.record_desk import build_person_page_subject, get_person_or_404
-from mulin.core.people.sensitive import authorize_sensitive_read
+from mulin.core.people.sensitive_reads import authorize_sensitive_read
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
     BulkAction,

@@ -22,8 +22,8 @@ from django.db import IntegrityError, transaction
 from django.db.models import Field, Model, QuerySet
 from django.utils.functional import Promise
 
+from mulin.core.db.labels import get_model_by_stored_label, get_stored_label
 from mulin.core.gate import Viewer
-from mulin.core.labels import get_model_by_stored_label, get_stored_label
 from mulin.core.people.models import Person
 from mulin.core.registry import Registry
 

@@ -14,22 +14,22 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop, pgettext
 
-from mulin.core.exports import Disclosure
+from mulin.core.exports.disclosure import Disclosure
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.parsing import parse_uuid
 from mulin.core.people import actions, merging, queries
 from mulin.core.people.actions.merging import HOME, SELECTABLE_FIELDS
-from mulin.core.people.doubles import list_duplicate_pairs
+from mulin.core.people.duplicates import list_duplicate_pairs
 from mulin.core.people.list_desk import list_resident_tabs
 from mulin.core.people.models import Merge, Person
 from mulin.core.people.phone import extract_phone_digits, mask_phone
 from mulin.core.people.record_desk import build_person_page_subject, get_person_or_404
-from mulin.core.people.sensitive import authorize_sensitive_read
+from mulin.core.people.sensitive_reads import authorize_sensitive_read
 from mulin.core.places.models import Kind
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import format_full_address, get_community_title
-from mulin.core.submit import refusal_as_message
-from mulin.core.typed import parse_uuid
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import Action, Cell, Column, Export, Link, Listing, SearchFilter, serve_action, serve_list
 
 FOUND = 20

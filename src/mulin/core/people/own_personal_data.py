@@ -15,7 +15,7 @@ from mulin.core.people.departures import has_died
 from mulin.core.people.models import Consent, DataRequest, Delegation, Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 from mulin.core.places.queries import format_full_address
-from mulin.core.records import sealed
+from mulin.core.records import sealed_texts
 from mulin.core.records.models import Sealed
 from mulin.core.records.writing import write_to_register
 
@@ -151,7 +151,7 @@ def erase_data_request_texts(row: DataRequest, *, by: Viewer, now: datetime) -> 
             # The register is append-only: the texts are shredded, and a new entry says so.
             writer.add_entry(row.thread, "redacted", {"sealed": [str(text.uuid) for text in texts]}, on_behalf_of="")
             for text in texts:
-                sealed.erase_sealed_text(text, now=now)
+                sealed_texts.erase_sealed_text(text, now=now)
     return len(texts)
 
 

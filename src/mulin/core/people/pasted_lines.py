@@ -11,15 +11,15 @@ from django.utils.translation import gettext as _
 
 from mulin.core import gate
 from mulin.core.gate import Viewer
+from mulin.core.parsing.sign_up_lines import Party, begins_like_a_name
 from mulin.core.people import phone, queries
 from mulin.core.people.choices import Sex
+from mulin.core.people.disambiguation import MOST
 from mulin.core.people.models import Person
-from mulin.core.people.which import MOST
 from mulin.core.places import address
 from mulin.core.places.models import Kind
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import find_places_matching_address
-from mulin.core.typed.parties import Party, begins_like_a_name
 
 _TITLE = (
     "(?:阿姨|大妈|大爷|大叔|大伯|大姐|大哥|叔叔?|伯伯?|奶奶|爷爷|阿婆|阿公|师傅|老师|医生|先生|女士|姐姐?|哥|姨|婶)"

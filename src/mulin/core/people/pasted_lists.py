@@ -11,12 +11,12 @@ from django.utils.crypto import salted_hmac
 from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
+from mulin.core.parsing.sign_up_lines import read_party
+from mulin.core.parsing.sign_up_lists import SignUpLine, parse_sign_up_list
 from mulin.core.people.guests import LONGEST_NAME, GuestDetails
 from mulin.core.people.models import Person
 from mulin.core.people.pasted_lines import LineMatch, match_signups_to_residents
-from mulin.core.places.normal import build_name_key
-from mulin.core.typed.parties import read_party
-from mulin.core.typed.sign_up_lists import SignUpLine, parse_sign_up_list
+from mulin.core.places.normalization import build_name_key
 
 GUEST, SKIP, ALL_NAMED = "guest", "skip", "all"
 _ORGANISERS = ("社工", "网格员", "居委", "村委", "社区")

@@ -15,16 +15,16 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.core.fields import WholeNumberField
+from mulin.core.forms.fields import WholeNumberField
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request
-from mulin.core.people import which
+from mulin.core.people import disambiguation
 from mulin.core.people.pasted_lists import ALL_NAMED, GUEST, SKIP, NewPastedLine, PasteTarget, plan_pasted_signups
 from mulin.core.people.queries import build_namesake
 from mulin.core.records import idempotency
 from mulin.core.records.models import Once
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import catch_refusal, require
+from mulin.core.web.pages import Request
 from mulin.core.workbench import Action, ActionSubject, serve_action
 from mulin.core.workbench.action_pages import Text, render_action
 from mulin.core.workbench.pasting import PasteForm
@@ -37,7 +37,7 @@ def _list_line_choices(line: NewPastedLine) -> Iterator[tuple[str, str]]:
     if not line.answer:
         yield "", _("请选择")
     for person in line.match.candidates:
-        yield str(person.uuid), _("居民：%(who)s") % {"who": which.describe_namesake(build_namesake(person))}
+        yield str(person.uuid), _("居民：%(who)s") % {"who": disambiguation.describe_namesake(build_namesake(person))}
     if everybody := line.everybody:
         yield ALL_NAMED, _("都加入：%(who)s") % {"who": _("、").join(one.name for one in everybody)}
     yield GUEST, _("来宾：%(who)s") % {"who": line.guest_name}

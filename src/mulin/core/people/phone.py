@@ -1,4 +1,4 @@
-"""Telephone numbers of people: compared by their digits and shown masked; `core.typed.phones` parses them."""
+"""Telephone numbers of people: compared by their digits and shown masked; `core.parsing.phones` parses them."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import Any
 from django.db.models import F, Value
 from django.db.models.functions import Replace
 
-from mulin.core.typed.phones import (
+from mulin.core.parsing.phones import (
     clean_phone_number,
     extract_phone_digits,
     looks_like_phone_number,

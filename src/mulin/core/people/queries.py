@@ -14,6 +14,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core import gate
 from mulin.core.gate import Viewer
+from mulin.core.parsing import normalize_input
 from mulin.core.people import consent, phone
 from mulin.core.people import search as people_search
 from mulin.core.people.consent import ConsentFacts, DelegationTerms, GivenConsent
@@ -21,7 +22,7 @@ from mulin.core.people.models import DataRequest, Household, Merge, Person, Purp
 from mulin.core.people.phone import mask_phone
 from mulin.core.places import address
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import (
     build_door_code_filter,
     find_places_matching_address,
@@ -31,7 +32,6 @@ from mulin.core.places.queries import (
 from mulin.core.records import search as search_index
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
-from mulin.core.typed import normalize_input
 from mulin.engines.text.initials import matches_pinyin_initials
 
 LONGEST = 200  # characters of a name and a door

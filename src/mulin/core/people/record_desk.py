@@ -19,21 +19,21 @@ from django.views.decorators.cache import never_cache
 
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.people import consent, dealings, entry_text, profile, queries, which
+from mulin.core.people import consent, disambiguation, entry_text, history, profile, queries
 from mulin.core.people.access_log import deduplicate_access_log, log_person_access
 from mulin.core.people.actions.delegations import DELEGABLE_PURPOSES
-from mulin.core.people.actions.registering import compute_person_version
-from mulin.core.people.calling import may_call_person, reveal_phone
+from mulin.core.people.actions.registration import compute_person_version
+from mulin.core.people.call_button import may_call_person, reveal_phone
 from mulin.core.people.cells import build_visit_cell, describe_age, get_home_url
-from mulin.core.people.dealings import Topic
 from mulin.core.people.guests import list_resident_namesakes
+from mulin.core.people.history import Topic
 from mulin.core.people.models import Consent, Delegation, Merge, Person
 from mulin.core.people.phone import mask_phone
-from mulin.core.people.record_particulars import build_particulars_context, list_particulars_action_links
+from mulin.core.people.record_personal_details import build_particulars_context, list_particulars_action_links
 from mulin.core.places.queries import format_full_address
 from mulin.core.records.days import to_local_date
-from mulin.core.submit import refusal_as_message
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import ActionSubject, Cell, Link, Record, render_record
 
 ROWS, DEEPEST = 20, 50  # lines of one page of the timeline, and its pages
@@ -99,7 +99,7 @@ def _build_timeline(request: Request, person: Person) -> dict[str, Any]:
     asked, topic = request.GET.get("page", ""), request.GET.get("topic", "")
     number = min(max(int(asked), 1), DEEPEST) if asked.isdecimal() and len(asked) < 4 else 1
     topic = topic if topic in Topic.values else ""
-    rows = dealings.list_person_history(person, request.viewer, number * ROWS + 1, topic)[(number - 1) * ROWS :]
+    rows = history.list_person_history(person, request.viewer, number * ROWS + 1, topic)[(number - 1) * ROWS :]
     return {
         "timeline": rows[:ROWS],
         "topic": topic,
@@ -152,7 +152,7 @@ def _render_guest_record(request: Request, guest: Person, call: dict[str, str]) 
     )
     context = {
         **_build_timeline(request, guest),
-        "namesakes": [(one, which.describe_namesake(queries.build_namesake(one))) for one in namesakes],
+        "namesakes": [(one, disambiguation.describe_namesake(queries.build_namesake(one))) for one in namesakes],
         "merges": list_person_merges(guest),
         "may_edit": may_edit,
         "may_call": may_call_person(viewer, guest),

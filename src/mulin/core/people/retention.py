@@ -10,7 +10,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.gate import SYSTEM
 from mulin.core.people import guests, personal_data
-from mulin.core.people.erasing import erase_person
+from mulin.core.people.erasure import erase_person
 from mulin.core.people.models import Consent, DataRequest, Delegation, Handover, Mark, Person
 from mulin.core.people.own_personal_data import erase_data_request_texts
 from mulin.core.records import retention

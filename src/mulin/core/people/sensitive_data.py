@@ -10,7 +10,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.core.gate import Viewer
 from mulin.core.people import encryption, merging, personal_data
-from mulin.core.people.handovers import describe_handover, list_data_handovers
+from mulin.core.people.data_handovers import describe_handover, list_data_handovers
 from mulin.core.people.mark_kinds import get_mark_kinds_by_code
 from mulin.core.people.merging import MergeContext, MergeRules
 from mulin.core.people.models import HandoverSubject, IdentityNumber, Mark, Person

@@ -11,9 +11,9 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.people.actions.moving import close_vacancy
+from mulin.core.people.actions.moves import close_vacancy
 from mulin.core.people.models import Person, Vacancy
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, serve_record
 
 

@@ -13,14 +13,14 @@ from django.db import IntegrityError, transaction
 from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
-from mulin.core.places import address, geometry, queries, walking
+from mulin.core.parsing import normalize_input
+from mulin.core.places import address, geometry, queries, walking_network
 from mulin.core.places.door_names import derive_door_name
 from mulin.core.places.models import LEVEL, Kind, Place
-from mulin.core.places.normal import build_name_key, clean_typed_name, collapse_whitespace
+from mulin.core.places.normalization import build_name_key, clean_typed_name, collapse_whitespace
+from mulin.core.places.optimistic_locking import compute_row_fingerprint
 from mulin.core.places.permission import require_permission_at
-from mulin.core.places.version import compute_row_fingerprint
 from mulin.core.refusals import Changed, Refusal
-from mulin.core.typed import normalize_input
 
 NUMBERING_CODE = re.compile(r"[A-Z]{2,8}")  # streets and communities: their code begins register numbers
 CODE = re.compile(r"[0-9A-Z]+(?:-[0-9A-Z]+)*")
@@ -128,7 +128,7 @@ def _create_place(
                 raise Refusal(_("代号 %(code)s 已经有别的社区在用。") % {"code": short})
             queries.NAMES.changed()
             if point[0] is not None:
-                walking.invalidate_walking_map()
+                walking_network.invalidate_walking_map()
             return Place.objects.create(
                 parent=parent,
                 kind=kind,
@@ -252,7 +252,7 @@ def set_place_location(
     with transaction.atomic():
         held = _lock_place_for_edit(place, based_on)
         if (held.lat_e7, held.lon_e7) != (lat_e7, lon_e7):
-            walking.invalidate_walking_map()
+            walking_network.invalidate_walking_map()
         held.lat_e7, held.lon_e7, held.shape = lat_e7, lon_e7, outline
         held.save(update_fields=["lat_e7", "lon_e7", "shape"])
     return held

@@ -9,8 +9,8 @@ from functools import lru_cache
 
 from django.utils.translation import gettext as _
 
-from mulin.core.places.normal import build_name_key
-from mulin.core.typed import convert_chinese_numerals, normalize_input
+from mulin.core.parsing import convert_chinese_numerals, normalize_input
+from mulin.core.places.normalization import build_name_key
 
 LONGEST = 120  # characters of a written door, the names of community and compound before it
 _SPOKEN = "零〇幺一二三四五六七八九十百两"

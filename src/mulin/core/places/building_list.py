@@ -13,13 +13,13 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext, pgettext
 
 from mulin.core import gate
-from mulin.core.exports import NOBODY
+from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places import address, queries
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.list_filters import build_compound_filters
 from mulin.core.places.models import Kind, Place
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Cell, Column, Export, Link, Listing, ListTab, SearchFilter, serve_list
 
 

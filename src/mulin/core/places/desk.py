@@ -18,15 +18,15 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, pgettext
 
 from mulin.core import gate
-from mulin.core.exports import NOBODY
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.exports.list_download import build_spreadsheet_response
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places import actions, geometry, queries
 from mulin.core.places.building_list import list_place_tabs
 from mulin.core.places.forms import NewPlaceForm, PlaceForm
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.table import build_place_table
-from mulin.core.saving import build_spreadsheet_response
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
     Cell,

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 from mulin.core.places import address
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 
 LONGEST = 80
 _NUMBERS_MEET = re.compile(r"[0-9A-Za-z]{2}")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 
 from mulin.core.places.models import Kind, Place
-from mulin.core.records.definitions import MonthRange
+from mulin.core.records.indicator_definitions import MonthRange
 
 
 def _load_door_paths(within: str) -> dict[str, list[str]]:

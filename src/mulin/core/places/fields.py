@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from mulin.core.fields import ParsedTextField
+from mulin.core.forms.fields import ParsedTextField
 from mulin.core.places import address
 
 

@@ -7,10 +7,10 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.fields import PhoneField, refusal_as_validation_error
+from mulin.core.forms.fields import PhoneField, refusal_as_validation_error
+from mulin.core.parsing import normalize_input
 from mulin.core.places import geometry
 from mulin.core.places.models import LEVEL, Estate, Kind, Place
-from mulin.core.typed import normalize_input
 
 
 class PointForm(forms.Form):

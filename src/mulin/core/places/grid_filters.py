@@ -11,9 +11,9 @@ from typing import Any
 from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.pages import Request
 from mulin.core.places.grids import NO_GRID, GridMap, build_grid_choices, build_grid_condition, list_grids
 from mulin.core.places.models import Grid
+from mulin.core.web.pages import Request
 from mulin.core.workbench import ChoiceFilter, Column
 from mulin.core.workbench.columns import Rows, resolve_attribute_path
 

@@ -14,9 +14,11 @@ from django.utils.translation import gettext as _
 
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.language import is_english_active
+from mulin.core.i18n.language import is_english_active
+from mulin.core.parsing import parse_uuid
+from mulin.core.parsing.numerals import convert_chinese_numerals
 from mulin.core.places.models import Grid, GridPlace, Place
-from mulin.core.places.normal import build_name_key, build_natural_sort_key
+from mulin.core.places.normalization import build_name_key, build_natural_sort_key
 from mulin.core.places.queries import (
     COMMUNITIES,
     coarsen_to_building,
@@ -24,8 +26,6 @@ from mulin.core.places.queries import (
     get_community_title,
     list_path_prefixes,
 )
-from mulin.core.typed import parse_uuid
-from mulin.core.typed.numerals import convert_chinese_numerals
 
 NO_GRID = "none"  # in a query, in place of a grid's uuid
 _NUMBERED = re.compile(r"(?:网格)?第?0*(\d+)号?(?:网格)?")

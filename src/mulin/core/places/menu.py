@@ -2,7 +2,7 @@
 
 from django.utils.translation import pgettext_lazy
 
-from mulin.core.menu import MenuEntry, MenuGroup, register
+from mulin.core.web.menu import MenuEntry, MenuGroup, register
 
 register(
     MenuEntry(

@@ -11,7 +11,14 @@ from itertools import pairwise
 
 from django.utils.translation import gettext as _
 
-from mulin.core.language import is_english_active
+from mulin.core.i18n.language import is_english_active
+from mulin.core.parsing import (
+    DAY_PART_PATTERN,
+    ParsedTime,
+    build_quoting_refusal,
+    convert_chinese_numerals,
+    match_time_of_day,
+)
 from mulin.core.places.opening_hours import (
     DAY,
     SHORT,
@@ -21,13 +28,6 @@ from mulin.core.places.opening_hours import (
     is_probable_am_pm_mistake,
 )
 from mulin.core.refusals import Refusal
-from mulin.core.typed import (
-    DAY_PART_PATTERN,
-    ParsedTime,
-    build_quoting_refusal,
-    convert_chinese_numerals,
-    match_time_of_day,
-)
 
 NOON, EVENING = DAY // 2, 17 * 60
 LONGEST = 600  # characters; the short form of a week with other hours on every day fits

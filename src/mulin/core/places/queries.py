@@ -16,12 +16,12 @@ from django.utils.translation import gettext as _
 
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.language import NameTranslator, choose_localized_name
+from mulin.core.i18n.language import NameTranslator, choose_localized_name
+from mulin.core.parsing import normalize_input
 from mulin.core.places import address
 from mulin.core.places.models import Facility, Kind, Place
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal
-from mulin.core.typed import normalize_input
 
 HOTLINE = "12345"  # right as long as the street has entered no number
 COMMUNITIES = (Kind.COMMUNITY, Kind.VILLAGE)

@@ -7,9 +7,9 @@ from datetime import datetime
 from django.utils.translation import gettext as _
 
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.places.acts import write_place_entries
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.permission import require_permission_at
+from mulin.core.places.place_entries import write_place_entries
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.practices import state
 from mulin.core.practices.registry import Practice, find_feature, list_switchable_features

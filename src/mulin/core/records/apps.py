@@ -16,7 +16,7 @@ class RecordsConfig(AppConfig):
         from mulin.core import gate  # noqa: PLC0415
         from mulin.core.records import (  # noqa: PLC0415
             appendonly,
-            archives_owed,
+            archive_tasks,
             calendar,
             checks,
             day_corrections,
@@ -38,7 +38,7 @@ class RecordsConfig(AppConfig):
         money.register_money_checks_and_text()
         file_removal.register_file_deletion_job()
         day_corrections.register_entry_text()
-        archives_owed.register_tasks()
+        archive_tasks.register_tasks()
         retention_job.register_retention()
         # SQLite drops a table's triggers when a migration rebuilds it.
         post_migrate.connect(appendonly.reinstall_triggers_after_migrate, sender=self)

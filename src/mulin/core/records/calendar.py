@@ -16,7 +16,7 @@ from django.db import transaction
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.core import shared_cache
+from mulin.core.db import shared_cache
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.records.holidays import NOTICES
 from mulin.core.records.models import CalendarDay

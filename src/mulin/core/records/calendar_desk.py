@@ -16,16 +16,16 @@ from django.utils import dateformat, timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
-from mulin.core import typed
-from mulin.core.exports import NOBODY
-from mulin.core.fields import WholeNumberField, refusal_as_validation_error
-from mulin.core.language import format_short_date
-from mulin.core.pages import Request, declare_page_access
+from mulin.core import parsing
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.forms.fields import WholeNumberField, refusal_as_validation_error
+from mulin.core.i18n.language import format_short_date
 from mulin.core.records import calendar, holiday_file
 from mulin.core.records.calendar import EnteredDay
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import CalendarDay
 from mulin.core.refusals import Refusal
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Cell, Column, Export, Listing, ListTab, serve_list
 
 MOST_BYTES, MOST_LINES = 100_000, 120
@@ -61,7 +61,7 @@ def parse_calendar_lines(text: str) -> list[EnteredDay]:
             continue
         works = WORKDAY_WORDS.get(cells[1].lower()) if len(cells) > 1 else None
         try:
-            day = typed.parse_typed_date(cells[0])
+            day = parsing.parse_typed_date(cells[0])
         except Refusal:
             day = None
         if day is None or works is None:

@@ -16,7 +16,7 @@ from mulin import canon
 from mulin.core.records import appendonly
 from mulin.core.records.days import build_daily_checksum_input
 from mulin.core.records.models import Chain, Day, Entry, Sealed, SealKey, Thread
-from mulin.core.records.sealed import compute_text_mac
+from mulin.core.records.sealed_texts import compute_text_mac
 from mulin.core.records.writing import REGISTER, build_entry_hash_input
 from mulin.core.refusals import Refusal
 from mulin.core.registry import Registry

@@ -22,7 +22,7 @@ from django.utils.translation import gettext as _
 
 from mulin import canon
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.language import format_short_date
+from mulin.core.i18n.language import format_short_date
 from mulin.core.records import entry_text
 from mulin.core.records.days import to_local_date
 from mulin.core.records.locking import lock_row_or_404

@@ -11,12 +11,12 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
-from mulin.core.exports import NOBODY
-from mulin.core.fields import DayField, WholeNumberField
-from mulin.core.pages import Request, declare_page_access, may_open_url
-from mulin.core.records import provisions, retention
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.forms.fields import DayField, WholeNumberField
+from mulin.core.records import retention, retention_laws
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import RetentionRule
+from mulin.core.web.pages import Request, declare_page_access, may_open_url
 from mulin.core.workbench import (
     Action,
     Cell,
@@ -75,7 +75,7 @@ def list_retention_categories(request: Request) -> HttpResponse:
         export=Export(NOBODY),
         links=[Link(_("到期档案"), archives)] if may_open_url(archives, request.viewer) else [],
     )
-    return serve_list(request, listing, "workbench/list_with_provisions.html", {"provisions": provisions.RETENTION})
+    return serve_list(request, listing, "workbench/list_with_provisions.html", {"provisions": retention_laws.RETENTION})
 
 
 @declare_page_access(verb="system.run", post=True)
@@ -98,7 +98,7 @@ def edit_retention_period(request: Request, name: str) -> HttpResponse:
         context=lambda: {
             "kept": kept,
             "period": period,
-            "provisions": provisions.ARCHIVES if kept.archive else (),
+            "provisions": retention_laws.ARCHIVES if kept.archive else (),
             "tonight": retention.count_expired_rows(retention.list_expired_rows(kept, now=now)),
             "history": [
                 TimelineItem(

@@ -213,7 +213,7 @@ class CalendarDay(models.Model):
 
 
 class Measured(models.Model):
-    """The stored value of one indicator of `records.definitions` for one month and place; append-only.
+    """The stored value of one indicator of `records.indicator_definitions` for one month and place; append-only.
 
     `place` is a path, a kind of estate or a group of a survey. `first` and `last` are the days it is of, `number` its
     survey. `value` is a median or a weighted share, between `low` and `high`. `turn` is 0 as it was kept, and higher

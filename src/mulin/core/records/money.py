@@ -19,8 +19,8 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from mulin import canon
-from mulin.core import costs
 from mulin.core.gate import Viewer
+from mulin.core.parsing import amounts
 from mulin.core.records import attachments, checks, entry_text, idempotency
 from mulin.core.records.days import to_local_date
 from mulin.core.records.locking import lock_row_or_404
@@ -98,7 +98,7 @@ def record_money_for_threads(
     """Record money lines of several threads, with one entry per thread; a repeated form token records none."""
     listed, today = list(sums), to_local_date(now)
     for _thread, one in listed:
-        require(0 < one.fen <= costs.LARGEST, _("金额要大于零，最多十亿元。"))
+        require(0 < one.fen <= amounts.LARGEST, _("金额要大于零，最多十亿元。"))
         require(one.planned or one.day <= today, _("这一天还没到。钱真的收了、付了以后再记。"))
     with write_to_register(by=by, now=now) as writer:
         if idempotency.claim_form_token(key, now=now) is not None:

@@ -9,8 +9,8 @@ from django import forms
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core import costs
-from mulin.core.fields import AmountField, DayField, TokenField
+from mulin.core.forms.fields import AmountField, DayField, TokenField
+from mulin.core.parsing import amounts
 from mulin.core.records import money
 from mulin.core.records.models import Money
 
@@ -70,7 +70,7 @@ class MoneyReversalForm(forms.Form):
         self.fields["line"].choices = [  # type: ignore[attr-defined]
             ("", _("请选择")),
             *(
-                (str(row.uuid), f"{_('预算') if row.planned else row.day} {costs.format_amount(row.fen)} {row.what}")
+                (str(row.uuid), f"{_('预算') if row.planned else row.day} {amounts.format_amount(row.fen)} {row.what}")
                 for row in offered[::-1]
                 if row.fen > 0
             ),

@@ -10,8 +10,8 @@ import re
 from django.db import connection
 from django.utils.translation import gettext as _
 
+from mulin.core.parsing import normalize_input
 from mulin.core.refusals import Refusal
-from mulin.core.typed import normalize_input
 
 PATTERN = re.compile(r"([A-Z]{2,8})-(\d{4})-(\d{6,})-(\d)")
 _TYPED = re.compile(r"([A-Z]{2,8})([0-9]{4})([0-9]{6,})([0-9])")

@@ -6,7 +6,7 @@ may change, never below the legal minimum. Expired rows are queried anew in each
 run simply continues.
 
 Archives are never deleted automatically: expired ones are listed, and destroyed when two people have
-agreed (`records.appraisal`).
+agreed (`records.archive_disposal`).
 """
 
 from __future__ import annotations

@@ -10,10 +10,10 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core import jobs
-from mulin.core.jobs.asking import FINISHED_JOB_RETENTION
 from mulin.core.jobs.models import Job, State
+from mulin.core.jobs.queueing import FINISHED_JOB_RETENTION
 from mulin.core.jobs.work import JobRun
-from mulin.core.records import appraisal, retention, stray_files, vacuum
+from mulin.core.records import archive_disposal, retention, stray_files, vacuum
 from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 
 NAME = "retention"
@@ -28,7 +28,7 @@ def run_retention_job(work: JobRun) -> None:
     steps: list[tuple[RetentionCategory, Callable[..., int]]] = [
         (kept, partial(retention.delete_expired_batch, kept)) for kept in retention.list_auto_deleted_categories()
     ]
-    for kept, step in [*steps, *appraisal.list_approved_disposals()]:
+    for kept, step in [*steps, *archive_disposal.list_approved_disposals()]:
         gone = -1
         while gone:
             with work.step():
@@ -36,7 +36,7 @@ def run_retention_job(work: JobRun) -> None:
                 if gone:
                     work.report_counters(**{_get_counter_name(kept): work.told.get(_get_counter_name(kept), 0) + gone})
     with work.held():
-        appraisal.record_due_archives(now=work.now())
+        archive_disposal.record_due_archives(now=work.now())
         vacuum.optimize_fts_tables()
         vacuum.checkpoint_database_wal()
         stray_files.delete_orphaned_duplicates(now=work.now())

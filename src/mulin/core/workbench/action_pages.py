@@ -15,7 +15,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.core.gate import Viewer
 from mulin.core.refusals import Changed
-from mulin.core.submit import get_form_status_code, refusal_as_form_error, update_form_version
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, update_form_version
 
 Text = str | Promise
 PARAMETER = "do"  # names the action, in the query of its page and in the posted form

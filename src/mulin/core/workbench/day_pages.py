@@ -10,7 +10,7 @@ from django.db.models import Model
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.core.fields import DayField, MomentField
+from mulin.core.forms.fields import DayField, MomentField
 from mulin.core.gate import Viewer
 from mulin.core.records import day_corrections
 from mulin.core.records.day_corrections import CorrectableDate

@@ -16,10 +16,10 @@ from django.shortcuts import redirect, render
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.core.exports import Disclosure
+from mulin.core.exports.disclosure import Disclosure
+from mulin.core.exports.list_download import build_spreadsheet_response
 from mulin.core.practices.state import get_feature_switches
-from mulin.core.saving import build_spreadsheet_response
-from mulin.core.submit import get_form_status_code
+from mulin.core.web.submit import get_form_status_code
 from mulin.core.workbench.action_pages import (
     PARAMETER,
     Action,

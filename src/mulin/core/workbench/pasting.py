@@ -9,7 +9,7 @@ from django import forms
 from django.http import QueryDict
 from django.utils.crypto import salted_hmac
 
-from mulin.core.fields import TokenForm
+from mulin.core.forms.fields import TokenForm
 
 LONGEST = 30_000
 

@@ -13,8 +13,8 @@ from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.utils.translation import gettext as _
 
-from mulin.core.pages import Request
 from mulin.core.practices.state import get_feature_switches
+from mulin.core.web.pages import Request
 from mulin.core.workbench.action_pages import (
     PARAMETER,
     Action,

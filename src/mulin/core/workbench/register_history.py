@@ -6,8 +6,8 @@ from collections.abc import Callable, Mapping
 
 from django.utils.translation import gettext as _
 
-from mulin.core import costs
-from mulin.core.access import naming
+from mulin.core.access import actor_names
+from mulin.core.parsing import amounts
 from mulin.core.records import entry_text, money
 from mulin.core.records.models import Thread
 from mulin.core.records.writing import DAY_CORRECTED, EntryData, parse_entry_rows
@@ -21,7 +21,7 @@ def _describe_money_sums(line: EntryData) -> str:
         word: abs(sum(one["fen"] for one in line.payload["lines"] if one["in"] == incoming))
         for word, incoming in ((_("收入"), True), (_("支出"), False))
     }
-    return " · ".join(f"{word} {costs.format_amount(fen)}" for word, fen in sums.items() if fen)
+    return " · ".join(f"{word} {amounts.format_amount(fen)}" for word, fen in sums.items() if fen)
 
 
 def build_register_timeline(
@@ -37,7 +37,7 @@ def build_register_timeline(
     `titles` gives the staff wording and the icon of an entry type; without one, the public register's is used.
     """
     lines = [line for line in parse_entry_rows(thread.entries.order_by("-seq")[:limit]) if keep is None or keep(line)]
-    names, items = naming.get_public_actor_names(line.actor for line in lines), []
+    names, items = actor_names.get_public_actor_names(line.actor for line in lines), []
     for line in lines:
         if line.verb == money.VERB:
             title, icon, text = money.describe_money_entry(line)[0], "piggy-bank", _describe_money_sums(line)

@@ -3,8 +3,8 @@
 Ballots tick any number of options. Whole numbers only. See `docs/engines/budget.md`.
 """
 
+from mulin.engines.budget.equal_shares_rule import equal_shares
+from mulin.engines.budget.greedy import most_ticks
 from mulin.engines.budget.outcome import Line, Outcome, State
-from mulin.engines.budget.shares import equal_shares
-from mulin.engines.budget.ticks import most_ticks
 
 __all__ = ["Line", "Outcome", "State", "equal_shares", "most_ticks"]

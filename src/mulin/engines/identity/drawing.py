@@ -10,7 +10,7 @@ from xml.sax.saxutils import escape
 import segno
 
 from mulin.engines.identity.colour import Rgb, format_hex_colour
-from mulin.engines.identity.letters import Letters
+from mulin.engines.identity.glyph_outlines import Letters
 from mulin.engines.identity.outline import Outline, Point, build_rectangle, format_coordinate, join_outlines
 
 BLEED: Final = 3.0  # millimetres printed beyond the edge, so that a cut beside the line shows no white

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from mulin.engines.identity import lockups, plates, stationery
+from mulin.engines.identity.branding import Face
 from mulin.engines.identity.colour import compute_contrast, format_hex_colour
 from mulin.engines.identity.drawing import Drawing
-from mulin.engines.identity.face import Face
-from mulin.engines.identity.letters import Type
+from mulin.engines.identity.glyph_outlines import Type
 from mulin.engines.identity.motifs import MOTIFS
 from mulin.engines.identity.outline import build_rectangle
 from mulin.engines.identity.palette import PAPER, WHITE
 from mulin.engines.identity.plates import Room
-from mulin.engines.identity.posts import Pointer, in_order, post
+from mulin.engines.identity.signposts import Pointer, in_order, post
 from mulin.engines.identity.stationery import Bearer, Contact
 
 

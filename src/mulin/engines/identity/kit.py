@@ -8,10 +8,10 @@ from collections.abc import Mapping, Sequence
 from typing import Final
 
 from mulin.engines.identity import lockups, plates, stationery
+from mulin.engines.identity.branding import Face
 from mulin.engines.identity.colour import compute_contrast, format_hex_colour
 from mulin.engines.identity.drawing import BLEED, Drawing
-from mulin.engines.identity.face import Face
-from mulin.engines.identity.letters import Type
+from mulin.engines.identity.glyph_outlines import Type
 from mulin.engines.identity.plates import Floor, House, Room
 from mulin.engines.identity.stationery import Bearer, Contact
 

@@ -8,14 +8,14 @@ from dataclasses import dataclass
 from itertools import pairwise
 from typing import Final, Literal, NamedTuple
 
+from mulin.engines.identity.branding import Face, draw_logo_mark
 from mulin.engines.identity.colour import Rgb
 from mulin.engines.identity.drawing import Drawing
-from mulin.engines.identity.face import Face, draw_logo_mark
-from mulin.engines.identity.letters import Letters, Type
+from mulin.engines.identity.glyph_outlines import Letters, Type
 from mulin.engines.identity.outline import Outline, build_circle, build_rectangle, join_outlines, parse_svg_path
 from mulin.engines.identity.palette import PAPER, WHITE
 from mulin.engines.identity.plates import draw_pictogram
-from mulin.engines.identity.posts import STEP_FREE_LABEL, STEPS_LABEL
+from mulin.engines.identity.signposts import STEP_FREE_LABEL, STEPS_LABEL
 
 Metres = tuple[float, float]  # east, north of the sign
 Course = Literal["way", "path", "steps", "water", "wall"]

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from mulin.engines.identity.branding import Face, draw_logo_mark
 from mulin.engines.identity.colour import Rgb
 from mulin.engines.identity.drawing import Drawing
-from mulin.engines.identity.face import Face, draw_logo_mark
-from mulin.engines.identity.letters import Type
+from mulin.engines.identity.glyph_outlines import Type
 from mulin.engines.identity.outline import Point, build_rectangle, parse_svg_path
 from mulin.engines.identity.palette import PAPER, WHITE
 

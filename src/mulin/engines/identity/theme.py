@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from mulin.engines.identity.branding import Face
 from mulin.engines.identity.colour import format_hex_colour
-from mulin.engines.identity.face import Face
 
 
 def theme(face: Face) -> str:

@@ -3,9 +3,9 @@
 from mulin.engines.ledger.account import Account
 from mulin.engines.ledger.audit import Finding, audit
 from mulin.engines.ledger.command import Command, Settings, Visit
+from mulin.engines.ledger.earning import creditable
 from mulin.engines.ledger.kinds import TRANSFERS
 from mulin.engines.ledger.memory import MemoryStore
-from mulin.engines.ledger.minting import creditable
 from mulin.engines.ledger.policy import Flaw, Policy, flaws, in_force, local_day
 from mulin.engines.ledger.postgres import PostgresStore
 from mulin.engines.ledger.posting import apply, apply_batch
@@ -18,7 +18,7 @@ from mulin.engines.ledger.sqlite import SqliteStore
 from mulin.engines.ledger.state import State, head
 from mulin.engines.ledger.statement import Statement, lapsing, statement
 from mulin.engines.ledger.store import Needs, Store, TornError, needs, post
-from mulin.engines.ledger.turnstile import Turnstile
+from mulin.engines.ledger.writer_queue import Turnstile
 
 __all__ = [
     "REFUSALS",

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from mulin.canon import to_canonical_json
 from mulin.engines.ledger.account import ACCOUNT_KINDS, UNBOUNDED_KINDS, Account
+from mulin.engines.ledger.balance_changes import CommandRowWriter
 from mulin.engines.ledger.command import Command, Settings
-from mulin.engines.ledger.moves import CommandRowWriter
 from mulin.engines.ledger.result import Posted, Refused, Result
 from mulin.engines.ledger.state import LedgerDraft
 

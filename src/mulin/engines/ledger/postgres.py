@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from mulin.engines.ledger.account import Account
 from mulin.engines.ledger.assemble import ACCOUNT_COLUMNS, ROW_COLUMNS, build_state_from_rows
-from mulin.engines.ledger.functions import build_pg_function_sql
+from mulin.engines.ledger.pg_functions import build_pg_function_sql
 from mulin.engines.ledger.policy import Policy
 from mulin.engines.ledger.row import Row
 from mulin.engines.ledger.schema import build_create_tables_sql, build_create_triggers_sql

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from mulin.engines.ledger.account import Account
-from mulin.engines.ledger.moves import adjust_owed_minutes, apply_account_row, compute_balances_after
+from mulin.engines.ledger.balance_changes import adjust_owed_minutes, apply_account_row, compute_balances_after
 from mulin.engines.ledger.policy import Policy
 from mulin.engines.ledger.row import Row
 from mulin.engines.ledger.state import LedgerDraft, State

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from mulin.engines.ledger.balance_changes import CommandRowWriter
 from mulin.engines.ledger.command import Command
 from mulin.engines.ledger.kinds import TRANSFERS
-from mulin.engines.ledger.moves import CommandRowWriter
 from mulin.engines.ledger.policy import in_force
 from mulin.engines.ledger.result import Posted, Refused, Result
 from mulin.engines.ledger.row import Row

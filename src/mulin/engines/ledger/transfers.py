@@ -6,11 +6,11 @@ import functools
 import json
 
 from mulin.canon import encode_json_unchecked
-from mulin.engines.ledger import minting
+from mulin.engines.ledger import earning
 from mulin.engines.ledger.account import Account
+from mulin.engines.ledger.balance_changes import CommandRowWriter
 from mulin.engines.ledger.command import Command, Visit
 from mulin.engines.ledger.kinds import CREDITS_WITH_SURPLUS, PENDING_RESOLUTIONS, TRANSFERS, TransferKind
-from mulin.engines.ledger.moves import CommandRowWriter
 from mulin.engines.ledger.policy import DAY, Policy, in_force
 from mulin.engines.ledger.result import Posted, Refused, Result
 from mulin.engines.ledger.row import Row
@@ -136,7 +136,7 @@ def apply_transfer(draft: LedgerDraft, command: Command) -> Result:
     return (
         _validate_transfer_accounts(command, kind, src, dst)
         or _validate_policy_and_approval(command, kind, policy)
-        or (minting.validate_earning_visit(draft, command, policy, src, dst) if kind.evidence else None)
+        or (earning.validate_earning_visit(draft, command, policy, src, dst) if kind.evidence else None)
         or _validate_kind_specific_rules(command, policy, src, dst)
         or _validate_balance_limits(command, policy, src, dst)
         or _write_transfer_rows(draft, command, policy, src)
@@ -145,7 +145,7 @@ def apply_transfer(draft: LedgerDraft, command: Command) -> Result:
 
 def _write_transfer_rows(draft: LedgerDraft, command: Command, policy: Policy, src: Account) -> Result:
     group = CommandRowWriter(draft, command, policy.id, serialize_command_evidence(command))
-    review = minting.find_review_reason(draft, command, policy) if command.kind == "earn" else None
+    review = earning.find_review_reason(draft, command, policy) if command.kind == "earn" else None
     until = command.pending
     if review:
         # An earning under review is held, not posted, until someone else settles it or the review period ends.

@@ -2,12 +2,12 @@
 
 from mulin.engines.pairing.candidates import Candidates, Helper, Household, Refusal, Weights, candidates
 from mulin.engines.pairing.certificate import Certificate, verify
-from mulin.engines.pairing.explaining import Option, Why, explain, shadow_prices
+from mulin.engines.pairing.explanations import Option, Why, explain, shadow_prices
 from mulin.engines.pairing.problem import Chain, Move, Plan, Problem
 from mulin.engines.pairing.repairing import repair
 from mulin.engines.pairing.rota import Duty, Rota, Slot, Wish, rota
-from mulin.engines.pairing.round import Route, route
-from mulin.engines.pairing.solving import solve
+from mulin.engines.pairing.solver import solve
+from mulin.engines.pairing.visit_order import Route, route
 
 __all__ = [
     "Candidates",

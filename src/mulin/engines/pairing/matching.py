@@ -5,7 +5,7 @@ from __future__ import annotations
 import numpy as np
 import scipy
 
-from mulin.engines.pairing.prices import EdgeArrays, compute_dual_prices
+from mulin.engines.pairing.dual_prices import EdgeArrays, compute_dual_prices
 from mulin.engines.pairing.problem import Ints, Problem
 
 

@@ -6,7 +6,7 @@ from collections.abc import Collection
 
 import numpy as np
 
-from mulin.engines.pairing.prices import compute_prohibitive_price
+from mulin.engines.pairing.dual_prices import compute_prohibitive_price
 from mulin.engines.pairing.problem import Chain, Ints, Move, Plan, Problem, compute_effective_costs
 from mulin.engines.pairing.residual import HELPER, HOUSEHOLD, ResidualNetwork
 

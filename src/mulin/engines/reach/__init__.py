@@ -15,8 +15,8 @@
 '到最近的药店步行约 7 分钟，300 米。'
 """
 
-from mulin.engines.reach.circle import Circle, circle
 from mulin.engines.reach.costs import UNREACHED, Costs, closed, costs, gate_closed
+from mulin.engines.reach.coverage import Circle, circle
 from mulin.engines.reach.edits import Closed, Edit, Gate, Outcome, Path, Ramp
 from mulin.engines.reach.errors import BadExtract, BadPlace, BadQuestion, BadTable, BadWalker, NoWays, ReachError
 from mulin.engines.reach.isochrone import Area, isochrone

@@ -11,7 +11,7 @@ import scipy
 import shapely
 from numpy.typing import NDArray
 
-from mulin.engines.reach.chains import contract_segments
+from mulin.engines.reach.contraction import contract_segments
 from mulin.engines.reach.edits import Edit, Outcome, apply_map_edits
 from mulin.engines.reach.errors import NoWays
 from mulin.engines.reach.ways import (

@@ -9,7 +9,7 @@ from numpy.typing import ArrayLike, NDArray
 
 from mulin.engines.reach.costs import BLOCKED, Costs
 from mulin.engines.reach.errors import BadPlace
-from mulin.engines.reach.feet import find_crossed_barriers, project_onto_segments
+from mulin.engines.reach.nearest_ways import find_crossed_barriers, project_onto_segments
 from mulin.engines.reach.network import Network
 from mulin.engines.reach.ways import Way
 

@@ -3,11 +3,11 @@
 Everything in and out is whole numbers; shares are two of them. See `docs/engines/sample.md`.
 """
 
-from mulin.engines.sample.drawing import draw, equal, proportional
-from mulin.engines.sample.hiding import cover_list, cover_table
 from mulin.engines.sample.interval import Share, share
-from mulin.engines.sample.lots import Lot, Ticket, draw_lots, list_hash, list_text
-from mulin.engines.sample.weighing import MILLION, Weights, weigh
+from mulin.engines.sample.lottery import Lot, Ticket, draw_lots, list_hash, list_text
+from mulin.engines.sample.stratified import draw, equal, proportional
+from mulin.engines.sample.suppression import cover_list, cover_table
+from mulin.engines.sample.weighting import MILLION, Weights, weigh
 
 __all__ = [
     "MILLION",

@@ -6,7 +6,7 @@ import math
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from mulin.engines.sample.weighing import MILLION
+from mulin.engines.sample.weighting import MILLION
 
 Z = 1.959964  # 95 of 100 samples
 MIN_EFFECTIVE_ANSWERS = 30  # effective answers under which an interval would promise too much

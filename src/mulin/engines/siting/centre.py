@@ -8,11 +8,11 @@ import numpy as np
 import scipy
 from numpy.typing import ArrayLike, NDArray
 
+from mulin.engines.siting.branch_and_bound import run_branch_and_bound
 from mulin.engines.siting.certificate import Certificate, compute_certified_bound
 from mulin.engines.siting.kernel import load_c_kernel
 from mulin.engines.siting.median import MAX_ALTERNATIVES, Alternative, Siting, compute_root_prices
 from mulin.engines.siting.problem import MedianProblem, build_median_problem
-from mulin.engines.siting.tree import run_branch_and_bound
 
 Ints = NDArray[np.int64]
 

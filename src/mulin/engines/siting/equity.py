@@ -15,7 +15,7 @@ import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
 from mulin.engines.siting.errors import BadCosts
-from mulin.engines.siting.exchange import run_local_search
+from mulin.engines.siting.local_search import run_local_search
 from mulin.engines.siting.median import Siting, is_valid_siting_plan, solve_p_median
 from mulin.engines.siting.problem import (
     MedianProblem,

@@ -9,8 +9,8 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
+from mulin.engines.siting.branch_and_bound import BranchAndBoundResult, run_branch_and_bound
 from mulin.engines.siting.certificate import Certificate, compute_certified_bound
-from mulin.engines.siting.exchange import compute_swap_savings, run_local_search
 from mulin.engines.siting.kernel import load_c_kernel
 from mulin.engines.siting.lagrange import (
     FREE,
@@ -20,8 +20,8 @@ from mulin.engines.siting.lagrange import (
     SubgradientSettings,
     run_subgradient_ascent,
 )
+from mulin.engines.siting.local_search import compute_swap_savings, run_local_search
 from mulin.engines.siting.problem import MedianProblem, build_median_problem
-from mulin.engines.siting.tree import BranchAndBoundResult, run_branch_and_bound
 
 Ints = NDArray[np.int64]
 MAX_ALTERNATIVES = 20  # alternatives

@@ -11,8 +11,8 @@ from dataclasses import dataclass
 import numpy as np
 
 from mulin.engines.text.evidence import Term, extract_influential_terms
-from mulin.engines.text.grams import normalize_without_spaces
 from mulin.engines.text.model import MAX_MESSAGE_LENGTH, Model
+from mulin.engines.text.ngrams import normalize_without_spaces
 
 _MAX_TITLE_LENGTH = 40
 

@@ -19,7 +19,13 @@ import numpy.typing as npt
 import scipy
 
 from mulin.engines.text import svm
-from mulin.engines.text.grams import Floats, Vocabulary, compute_smoothed_idf, extract_ngrams, weight_and_normalize_rows
+from mulin.engines.text.ngrams import (
+    Floats,
+    Vocabulary,
+    compute_smoothed_idf,
+    extract_ngrams,
+    weight_and_normalize_rows,
+)
 
 _ENOUGH_FOR_RARE = 1000  # from so many texts on, an n-gram that stands in one text only is dropped
 

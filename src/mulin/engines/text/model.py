@@ -14,10 +14,10 @@ from dataclasses import asdict, dataclass
 
 import numpy as np
 
-from mulin.engines.text.grams import Floats, normalize_without_spaces
-from mulin.engines.text.lesson import MIN_EXAMPLES_TO_MEASURE, TrainingSet
 from mulin.engines.text.linear import NgramClassifier
+from mulin.engines.text.ngrams import Floats, normalize_without_spaces
 from mulin.engines.text.quality import Quality
+from mulin.engines.text.training import MIN_EXAMPLES_TO_MEASURE, TrainingSet
 
 MAX_MESSAGE_LENGTH = 20_000  # characters of a message that are read
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 import numpy as np
 import numpy.typing as npt
 
-from mulin.engines.text.grams import Floats
+from mulin.engines.text.ngrams import Floats
 
 _REQUIRED_PRECISION = 0.98  # wanted of what is filed by itself
 _MIN_CASES_ABOVE_MARGIN = 100  # cases above a margin, before it is published

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from mulin.engines.text.grams import Floats, extract_ngrams, normalize_without_spaces
-from mulin.engines.text.sketch import (
+from mulin.engines.text.ngrams import Floats, extract_ngrams, normalize_without_spaces
+from mulin.engines.text.tfidf import (
     COLUMNS,
     NGRAMS_PER_MESSAGE,
     Columns,

@@ -16,12 +16,12 @@ import numpy as np
 import numpy.typing as npt
 import scipy
 
-from mulin.engines.text.communities import detect_communities
-from mulin.engines.text.grams import normalize_without_spaces, weight_and_normalize_rows
-from mulin.engines.text.naming import find_shared_phrases, guess_place_name
+from mulin.engines.text.graph_clustering import detect_communities
 from mulin.engines.text.neighbours import build_neighbour_graph
+from mulin.engines.text.ngrams import normalize_without_spaces, weight_and_normalize_rows
 from mulin.engines.text.places import Gazetteer, places
-from mulin.engines.text.sketch import build_message_vectors
+from mulin.engines.text.tfidf import build_message_vectors
+from mulin.engines.text.topic_labels import find_shared_phrases, guess_place_name
 
 NEIGHBOURS = 15
 LEAST_COSINE = 0.1

@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import ClassVar
 
-from mulin.engines.typeset import piece
-from mulin.engines.typeset.piece import BadSheet, TemplateData, flatten_text
+from mulin.engines.typeset import document
+from mulin.engines.typeset.document import BadSheet, TemplateData, flatten_text
 
 LONGEST_MOTION = 240
 OPTIONS = (2, 6)
@@ -48,19 +48,19 @@ class Ballot:
     seal: str = ""
 
     def __post_init__(self) -> None:
-        piece.validate_text("社区", self.community)
-        piece.validate_text("票的名称", self.title, 24)
-        piece.validate_text("会议", self.meeting)
-        piece.validate_code("编号", self.number)
-        piece.validate_text("表决的话", self.motion, LONGEST_MOTION)
-        piece.validate_text("怎么填", self.rule, 80)
-        piece.validate_text("盖章处", self.seal, 12, needed=False)
-        piece.validate_phone(self.phone)
-        piece.validate_text_list("选项", self.options, 24, needed=True)
+        document.validate_text("社区", self.community)
+        document.validate_text("票的名称", self.title, 24)
+        document.validate_text("会议", self.meeting)
+        document.validate_code("编号", self.number)
+        document.validate_text("表决的话", self.motion, LONGEST_MOTION)
+        document.validate_text("怎么填", self.rule, 80)
+        document.validate_text("盖章处", self.seal, 12, needed=False)
+        document.validate_phone(self.phone)
+        document.validate_text_list("选项", self.options, 24, needed=True)
         if not OPTIONS[0] <= len(self.options) <= OPTIONS[1]:
             raise BadSheet("选项", "要有 2 到 6 个")
         for option in self.options:
-            piece.validate_text("选项", option, 24)
+            document.validate_text("选项", option, 24)
 
     @property
     def heading(self) -> str:

@@ -6,10 +6,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Literal
 
-from mulin.engines.typeset import piece
+from mulin.engines.typeset import document
+from mulin.engines.typeset.document import BadSheet, NarrowText, TemplateData, flatten_text, split_paragraphs
 from mulin.engines.typeset.large_print import Heading, Paragraph
 from mulin.engines.typeset.list_sheet import Column, check_table
-from mulin.engines.typeset.piece import BadSheet, NarrowText, TemplateData, flatten_text, split_paragraphs
 
 MAX_TEXT_LENGTH = 20_000
 TABLE_WIDTH_CHARS = 26  # characters of the largest print in the full width of a table
@@ -31,8 +31,8 @@ class Facts:
         if not self.rows:
             raise BadSheet("名目", "不能空着")
         for name, value in self.rows:
-            piece.validate_text("名目", name, 40)
-            piece.validate_text(name, value, 2_000, needed=False)
+            document.validate_text("名目", name, 40)
+            document.validate_text(name, value, 2_000, needed=False)
 
 
 @dataclass(frozen=True)
@@ -43,8 +43,8 @@ class Point:
     note: str = ""
 
     def __post_init__(self) -> None:
-        piece.validate_text("条目", self.text, 2_000)
-        piece.validate_text("条目的说明", self.note, 4_000, needed=False)
+        document.validate_text("条目", self.text, 2_000)
+        document.validate_text("条目的说明", self.note, 4_000, needed=False)
 
 
 @dataclass(frozen=True)
@@ -85,14 +85,14 @@ class Bars:
     note: str = ""
 
     def __post_init__(self) -> None:
-        piece.validate_text("图的说明", self.note, 400, needed=False)
+        document.validate_text("图的说明", self.note, 400, needed=False)
         if not self.rows and not self.note:
             raise BadSheet("图", "不能空着")
         if len(self.rows) > MOST_BARS:
             raise BadSheet("图", f"最多 {MOST_BARS} 条，现在有 {len(self.rows)} 条")
         for name, percent, says in self.rows:
-            piece.validate_text("图里的名字", name, 200)
-            piece.validate_text("图里的话", says, 60, needed=False)
+            document.validate_text("图里的名字", name, 200)
+            document.validate_text("图里的话", says, 60, needed=False)
             if not 0 <= percent <= 100:
                 raise BadSheet("图", "要在 0 到 100 之间")
 
@@ -106,9 +106,9 @@ class Framed:
     tone: Literal["good", "plain", "warm"] = "plain"
 
     def __post_init__(self) -> None:
-        piece.validate_text("框里的话", self.text, 2_000)
-        piece.validate_text("框里的说明", self.note, 2_000, needed=False)
-        piece.validate_choice("框的样子", self.tone, ("good", "plain", "warm"))
+        document.validate_text("框里的话", self.text, 2_000)
+        document.validate_text("框里的说明", self.note, 2_000, needed=False)
+        document.validate_choice("框的样子", self.tone, ("good", "plain", "warm"))
 
 
 @dataclass(frozen=True)
@@ -118,7 +118,7 @@ class Signing:
     who: Sequence[str]
 
     def __post_init__(self) -> None:
-        piece.validate_text_list("签名", self.who, 60, at_most=60, needed=True)
+        document.validate_text_list("签名", self.who, 60, at_most=60, needed=True)
 
 
 @dataclass(frozen=True)
@@ -131,9 +131,9 @@ class Face:
     photo: bytes = b""
 
     def __post_init__(self) -> None:
-        piece.validate_text("姓名", self.name, 120)
-        piece.validate_text("做什么的", self.role, 60)
-        piece.validate_text_list("联系办法", self.lines, 200, at_most=4, needed=False)
+        document.validate_text("姓名", self.name, 120)
+        document.validate_text("做什么的", self.role, 60)
+        document.validate_text_list("联系办法", self.lines, 200, at_most=4, needed=False)
 
 
 @dataclass(frozen=True)
@@ -154,8 +154,8 @@ class Code:
     text: str
 
     def __post_init__(self) -> None:
-        piece.validate_text("照抄的字", self.text, MAX_TEXT_LENGTH)
-        piece.validate_text_list("照抄的字", self.text.splitlines(), CODE_WIDTH)
+        document.validate_text("照抄的字", self.text, MAX_TEXT_LENGTH)
+        document.validate_text_list("照抄的字", self.text.splitlines(), CODE_WIDTH)
 
 
 Block = Code | Heading | Paragraph | Facts | Points | Table | Bars | Framed | Signing | Faces
@@ -174,9 +174,9 @@ def validate_blocks(blocks: Sequence[Block]) -> None:
         raise BadSheet("内容", f"要有 1 到 {MAX_BLOCKS} 段")
     for block in blocks:
         if isinstance(block, Heading):
-            piece.validate_text("小标题", block.text)
+            document.validate_text("小标题", block.text)
         elif isinstance(block, Paragraph):
-            piece.validate_text("正文", block.text, MAX_TEXT_LENGTH, needed=False)
+            document.validate_text("正文", block.text, MAX_TEXT_LENGTH, needed=False)
         elif not isinstance(block, Block):
             raise BadSheet("内容", "只能由小标题、段落、名目、条目、表、图、框、签名和人组成")
 

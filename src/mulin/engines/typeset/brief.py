@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from datetime import date
 from typing import ClassVar, Literal
 
-from mulin.engines.typeset import piece
+from mulin.engines.typeset import document
 from mulin.engines.typeset.dates import format_chinese_date, format_english_date
-from mulin.engines.typeset.piece import BadSheet, NarrowText, TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset.document import BadSheet, NarrowText, TemplateData, flatten_text, split_paragraphs
 from mulin.engines.typeset.qr import draw_qr_code
 
 CELLS_PER_ROW = {"figures": 2, "bars": 2, "events": 2, "tried": 2, "quotes": 2, "matters": 4}  # cells of a row
@@ -50,13 +50,13 @@ class Section:
     note: str = ""
 
     def __post_init__(self) -> None:
-        piece.validate_text("小标题", self.title)
-        piece.validate_text("说明", self.note, 400, needed=False)
-        piece.validate_choice("样子", self.way, tuple(CELLS_PER_ROW))
+        document.validate_text("小标题", self.title)
+        document.validate_text("说明", self.note, 400, needed=False)
+        document.validate_choice("样子", self.way, tuple(CELLS_PER_ROW))
         if not 1 <= len(self.rows) <= MAX_ROWS:
             raise BadSheet("行", f"要有 1 到 {MAX_ROWS} 行")
         for row in self.rows:
-            piece.validate_text_list("行", row, LONGEST)
+            document.validate_text_list("行", row, LONGEST)
             if len(row) != CELLS_PER_ROW[self.way]:
                 raise BadSheet("行", f"要有 {CELLS_PER_ROW[self.way]} 格，现在有 {len(row)} 格")
             if self.way == "bars" and not (row[1].isascii() and row[1].isdecimal() and len(row[1]) < 10):
@@ -127,19 +127,19 @@ class Brief:
     english: bool = False
 
     def __post_init__(self) -> None:
-        piece.validate_text("类别", self.kind, 40)
-        piece.validate_code("编号", self.number)
-        piece.validate_text("标题", self.title)
-        piece.validate_text("情况", self.standing, 200)
-        piece.validate_text("请谁办", self.asked)
-        piece.validate_text("办什么", self.ask, LONGEST)
-        piece.validate_text("答复的标题", self.answered, needed=False)
-        piece.validate_text("答复", self.answer, LONGEST, needed=False)
-        piece.validate_text("扫码", self.scan, 60)
-        piece.validate_text("核对", self.proof, 400, needed=False)
-        piece.validate_text("社区", self.community)
-        piece.validate_phone(self.phone)
-        piece.validate_link(self.link)
+        document.validate_text("类别", self.kind, 40)
+        document.validate_code("编号", self.number)
+        document.validate_text("标题", self.title)
+        document.validate_text("情况", self.standing, 200)
+        document.validate_text("请谁办", self.asked)
+        document.validate_text("办什么", self.ask, LONGEST)
+        document.validate_text("答复的标题", self.answered, needed=False)
+        document.validate_text("答复", self.answer, LONGEST, needed=False)
+        document.validate_text("扫码", self.scan, 60)
+        document.validate_text("核对", self.proof, 400, needed=False)
+        document.validate_text("社区", self.community)
+        document.validate_phone(self.phone)
+        document.validate_link(self.link)
 
     @property
     def heading(self) -> str:

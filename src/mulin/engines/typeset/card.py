@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import ClassVar
 
-from mulin.engines.typeset import piece
-from mulin.engines.typeset.piece import TemplateData, flatten_text
+from mulin.engines.typeset import document
+from mulin.engines.typeset.document import TemplateData, flatten_text
 from mulin.engines.typeset.qr import draw_qr_code
 
 
@@ -50,13 +50,13 @@ class Card:
     english: bool = False
 
     def __post_init__(self) -> None:
-        piece.validate_text("姓名", self.name, 60)
-        piece.validate_text("社区", self.community, 90)
-        piece.validate_text("卡片令牌", self.token, 200)
-        piece.validate_code("卡号", self.number)
-        piece.validate_phone(self.phone)
-        piece.validate_text("有效期", self.valid_to, 20, needed=False)
-        piece.validate_text("卡名", self.title, 20, needed=False)
+        document.validate_text("姓名", self.name, 60)
+        document.validate_text("社区", self.community, 90)
+        document.validate_text("卡片令牌", self.token, 200)
+        document.validate_code("卡号", self.number)
+        document.validate_phone(self.phone)
+        document.validate_text("有效期", self.valid_to, 20, needed=False)
+        document.validate_text("卡名", self.title, 20, needed=False)
 
     @property
     def heading(self) -> str:

@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import ClassVar
 
-from mulin.engines.typeset import piece
-from mulin.engines.typeset.piece import BadSheet, TemplateData, flatten_text
+from mulin.engines.typeset import document
+from mulin.engines.typeset.document import BadSheet, TemplateData, flatten_text
 
 MOST_LINES = 100
 
@@ -21,10 +21,10 @@ class Contest:
     blanks: int
 
     def __post_init__(self) -> None:
-        piece.validate_text("职务", self.title, 60)
+        document.validate_text("职务", self.title, 60)
         for name, note in self.names:
-            piece.validate_text("姓名", name)
-            piece.validate_text("区别", note, 60, needed=False)
+            document.validate_text("姓名", name)
+            document.validate_text("区别", note, 60, needed=False)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -60,9 +60,9 @@ class ElectionBallot:
 
     def __post_init__(self) -> None:
         for words in (self.election, self.title, self.vote, self.write_in, self.seal, self.stub, self.tear):
-            piece.validate_text("选票上的字", words, 160)
-        piece.validate_text("怎么填", self.rule, 400)
-        piece.validate_code("编号", self.number)
+            document.validate_text("选票上的字", words, 160)
+        document.validate_text("怎么填", self.rule, 400)
+        document.validate_code("编号", self.number)
         if not 0 < sum(len(one.names) + one.blanks for one in self.contests) <= MOST_LINES:
             raise BadSheet("候选人", f"要有 1 到 {MOST_LINES} 行")
 

@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import ClassVar
 
-from mulin.engines.typeset import piece
-from mulin.engines.typeset.piece import BadSheet, TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset import document
+from mulin.engines.typeset.document import BadSheet, TemplateData, flatten_text, split_paragraphs
 from mulin.engines.typeset.qr import draw_qr_code
 
 
@@ -82,14 +82,14 @@ class Form:
     to: str = ""
 
     def __post_init__(self) -> None:
-        piece.validate_text("标题", self.title)
-        piece.validate_text("社区", self.community)
-        piece.validate_phone(self.phone)
-        piece.validate_text("交到哪里", self.hand_in, 200)
-        piece.validate_text("送到", self.to, needed=False)
-        piece.validate_link(self.link)
-        piece.validate_code("编号", self.code)
-        piece.validate_text_list("说明", self.intro, 2_000, at_most=20)
+        document.validate_text("标题", self.title)
+        document.validate_text("社区", self.community)
+        document.validate_phone(self.phone)
+        document.validate_text("交到哪里", self.hand_in, 200)
+        document.validate_text("送到", self.to, needed=False)
+        document.validate_link(self.link)
+        document.validate_code("编号", self.code)
+        document.validate_text_list("说明", self.intro, 2_000, at_most=20)
         if not self.fields or len(self.fields) > 200:
             raise BadSheet("栏目", "要有 1 到 200 栏")
         for item in self.fields:
@@ -122,18 +122,18 @@ def validate_form_field(item: Field) -> None:
     """Raise BadSheet if a paper form's field cannot be printed."""
     match item:
         case Blank(label, lines, hint):
-            piece.validate_text("栏名", label)
-            piece.validate_text("提示", hint, needed=False)
+            document.validate_text("栏名", label)
+            document.validate_text("提示", hint, needed=False)
             if not 1 <= lines <= 40:
                 raise BadSheet("行数", "要在 1 到 40 行之间")
         case Choice(label, options):
-            piece.validate_text("栏名", label)
-            piece.validate_text_list("选项", options, at_most=60, needed=True)
+            document.validate_text("栏名", label)
+            document.validate_text_list("选项", options, at_most=60, needed=True)
             for option in options:
-                piece.validate_text("选项", option)
+                document.validate_text("选项", option)
         case Space(label, mm, hint):
-            piece.validate_text("栏名", label)
-            piece.validate_text("提示", hint, needed=False)
+            document.validate_text("栏名", label)
+            document.validate_text("提示", hint, needed=False)
             if not 10 <= mm <= 200:
                 raise BadSheet("高度", "要在 10 到 200 毫米之间")
         case _:

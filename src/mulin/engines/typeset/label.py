@@ -8,8 +8,8 @@ from typing import ClassVar
 
 import zxingcpp
 
-from mulin.engines.typeset import piece
-from mulin.engines.typeset.piece import BadSheet, TemplateData, flatten_text
+from mulin.engines.typeset import document
+from mulin.engines.typeset.document import BadSheet, TemplateData, flatten_text
 from mulin.engines.typeset.qr import SvgImage
 
 
@@ -58,9 +58,9 @@ class Label:
     spine: str = ""
 
     def __post_init__(self) -> None:
-        piece.validate_text("名称", self.title)
-        piece.validate_text("是谁的", self.owner)
-        piece.validate_text("索书号", self.spine, 40, needed=False)
+        document.validate_text("名称", self.title)
+        document.validate_text("是谁的", self.owner)
+        document.validate_text("索书号", self.spine, 40, needed=False)
         if not (0 < len(self.code) <= 40 and self.code.isascii() and self.code.isprintable()):
             raise BadSheet("条码", "要有 1 到 40 位，只能是字母和数字")
 

@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from datetime import date
 from typing import ClassVar, Literal
 
-from mulin.engines.typeset import piece
+from mulin.engines.typeset import document
 from mulin.engines.typeset.dates import format_chinese_date, format_english_date
-from mulin.engines.typeset.piece import BadSheet, TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset.document import BadSheet, TemplateData, flatten_text, split_paragraphs
 from mulin.engines.typeset.qr import draw_qr_code
 
 LEAST_POINTS = 20
@@ -102,14 +102,14 @@ class LargePrint:
     to: str = ""
 
     def __post_init__(self) -> None:
-        piece.validate_text("标题", self.title)
-        piece.validate_text("社区", self.community)
-        piece.validate_phone(self.phone)
-        piece.validate_code("编号", self.number, needed=False)
-        piece.validate_code("编号", self.code, needed=False)
-        piece.validate_text("送到", self.to, needed=False)
+        document.validate_text("标题", self.title)
+        document.validate_text("社区", self.community)
+        document.validate_phone(self.phone)
+        document.validate_code("编号", self.number, needed=False)
+        document.validate_code("编号", self.code, needed=False)
+        document.validate_text("送到", self.to, needed=False)
         if self.link:
-            piece.validate_link(self.link)
+            document.validate_link(self.link)
         if not LEAST_POINTS <= self.points <= MOST_POINTS:
             raise BadSheet("字号", f"要在 {LEAST_POINTS} 到 {MOST_POINTS} 磅之间")
         if not self.blocks:
@@ -142,21 +142,21 @@ class LargePrint:
 def _validate_block(block: Block) -> None:
     match block:
         case Heading(text):
-            piece.validate_text("小标题", text)
+            document.validate_text("小标题", text)
         case Paragraph(text):
-            piece.validate_text("正文", text, 20_000, needed=False)
+            document.validate_text("正文", text, 20_000, needed=False)
         case Question(text, hint, options, lines):
-            piece.validate_text("问题", text)
-            piece.validate_text("提示", hint, needed=False)
+            document.validate_text("问题", text)
+            document.validate_text("提示", hint, needed=False)
             for option in options:
-                piece.validate_text("选项", option)
+                document.validate_text("选项", option)
             if not 0 <= lines <= 10:
                 raise BadSheet("行数", "最多 10 行")
         case Steps(steps):
             for step in steps:
-                piece.validate_text("步骤", step.text, 400)
-                piece.validate_text("步骤时间", step.when, 60, needed=False)
-                piece.validate_choice("步骤状态", step.state, ("done", "now", "next", "line"))
+                document.validate_text("步骤", step.text, 400)
+                document.validate_text("步骤时间", step.when, 60, needed=False)
+                document.validate_choice("步骤状态", step.state, ("done", "now", "next", "line"))
         case _:
             raise BadSheet("正文", "只能由小标题、段落、问题和步骤组成")
 

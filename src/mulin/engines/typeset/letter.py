@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from datetime import date
 from typing import ClassVar
 
-from mulin.engines.typeset import piece
+from mulin.engines.typeset import document
 from mulin.engines.typeset.dates import format_chinese_date, format_english_date
-from mulin.engines.typeset.piece import BadSheet, TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset.document import BadSheet, TemplateData, flatten_text, split_paragraphs
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -62,15 +62,15 @@ class Letter:
     large: bool = False
 
     def __post_init__(self) -> None:
-        piece.validate_text("寄信人", self.sender)
-        piece.validate_phone(self.phone)
-        piece.validate_text_list("收信人", self.recipient, at_most=6, needed=True)
-        piece.validate_text("称呼", self.greeting)
-        piece.validate_text_list("正文", self.paragraphs, 20_000, needed=True)
-        piece.validate_text_list("落款", self.signature, at_most=4, needed=True)
-        piece.validate_text("标题", self.subject, needed=False)
-        piece.validate_text("代码名称", self.code_label, 20, needed=False)
-        piece.validate_code("代码", self.code, needed=False)
+        document.validate_text("寄信人", self.sender)
+        document.validate_phone(self.phone)
+        document.validate_text_list("收信人", self.recipient, at_most=6, needed=True)
+        document.validate_text("称呼", self.greeting)
+        document.validate_text_list("正文", self.paragraphs, 20_000, needed=True)
+        document.validate_text_list("落款", self.signature, at_most=4, needed=True)
+        document.validate_text("标题", self.subject, needed=False)
+        document.validate_text("代码名称", self.code_label, 20, needed=False)
+        document.validate_code("代码", self.code, needed=False)
         if bool(self.code) != bool(self.code_label):
             raise BadSheet("代码", "代码和代码名称要么都有，要么都没有")
 

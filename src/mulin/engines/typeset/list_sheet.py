@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from datetime import date
 from typing import ClassVar, Literal
 
-from mulin.engines.typeset import piece
+from mulin.engines.typeset import document
 from mulin.engines.typeset.dates import format_chinese_date, format_english_date
-from mulin.engines.typeset.piece import BadSheet, NarrowText, TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset.document import BadSheet, NarrowText, TemplateData, flatten_text, split_paragraphs
 from mulin.engines.typeset.qr import draw_qr_code
 
 PRINTABLE_MM = {False: 174, True: 261}  # upright, lying
@@ -39,12 +39,12 @@ def check_table(columns: Sequence[Column], rows: Sequence[Sequence[str]]) -> Non
     if not 1 <= len(columns) <= 12:
         raise BadSheet("列", "要有 1 到 12 列")
     for column in columns:
-        piece.validate_text("列名", column.title, 40)
-        piece.validate_choice("列的对齐", column.align, ("left", "center", "right"))
+        document.validate_text("列名", column.title, 40)
+        document.validate_choice("列的对齐", column.align, ("left", "center", "right"))
         if not 1 <= column.share <= 100:
             raise BadSheet("列宽", "要是 1 到 100 的份数")
     for row in rows:
-        piece.validate_text_list("行", row, 2_000)
+        document.validate_text_list("行", row, 2_000)
         if len(row) != len(columns):
             raise BadSheet("行", f"要有 {len(columns)} 格，现在有 {len(row)} 格")
 
@@ -100,19 +100,19 @@ class ListSheet:
     number_head: str = ""
 
     def __post_init__(self) -> None:
-        piece.validate_text("标题", self.title)
-        piece.validate_text("社区", self.community)
-        piece.validate_phone(self.phone)
-        piece.validate_text_list("说明", self.intro, 1_000, at_most=20)
+        document.validate_text("标题", self.title)
+        document.validate_text("社区", self.community)
+        document.validate_phone(self.phone)
+        document.validate_text_list("说明", self.intro, 1_000, at_most=20)
         check_table(self.columns, [*self.rows, *([self.total] if self.total else [])])
         if len(self.rows) > 20_000 or not 0 <= self.blank_rows <= 1_000:
             raise BadSheet("行", "太多了，请分成几份")
         if not self.rows and not self.blank_rows:
             raise BadSheet("行", "不能一行也没有")
         if self.link:
-            piece.validate_link(self.link)
-        piece.validate_text("扫码", self.scan, 60, needed=False)
-        piece.validate_text("序号", self.number_head, 4, needed=False)
+            document.validate_link(self.link)
+        document.validate_text("扫码", self.scan, 60, needed=False)
+        document.validate_text("序号", self.number_head, 4, needed=False)
         if not 6 <= self.row_mm <= 60:
             raise BadSheet("行高", "要在 6 到 60 毫米之间")
 

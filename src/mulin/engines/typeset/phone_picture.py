@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import ClassVar
 
-from mulin.engines.typeset import piece
-from mulin.engines.typeset.piece import TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset import document
+from mulin.engines.typeset.document import TemplateData, flatten_text, split_paragraphs
 from mulin.engines.typeset.qr import draw_qr_code
 
 PPI = 270  # the page is four inches wide, so this gives 1,080 pixels
@@ -47,14 +47,14 @@ class PhonePicture:
     foot: Sequence[str] = ()
 
     def __post_init__(self) -> None:
-        piece.validate_text("社区", self.community)
-        piece.validate_text("类别", self.kind, 24)
-        piece.validate_text("标题", self.title, 200)
-        piece.validate_text("正文", self.text, piece.MANY, needed=False)
-        piece.validate_text("扫码", self.scan)
-        piece.validate_text_list("内容", [text for fact in self.facts for text in fact], piece.MANY, at_most=80)
-        piece.validate_text_list("落款", self.foot, at_most=4)
-        piece.validate_link(self.link)
+        document.validate_text("社区", self.community)
+        document.validate_text("类别", self.kind, 24)
+        document.validate_text("标题", self.title, 200)
+        document.validate_text("正文", self.text, document.MANY, needed=False)
+        document.validate_text("扫码", self.scan)
+        document.validate_text_list("内容", [text for fact in self.facts for text in fact], document.MANY, at_most=80)
+        document.validate_text_list("落款", self.foot, at_most=4)
+        document.validate_link(self.link)
 
     @property
     def heading(self) -> str:

@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from datetime import date
 from typing import ClassVar, Literal
 
-from mulin.engines.typeset import blocks, piece
+from mulin.engines.typeset import blocks, document
 from mulin.engines.typeset.blocks import Block
 from mulin.engines.typeset.dates import format_chinese_date, format_english_date
-from mulin.engines.typeset.piece import TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset.document import TemplateData, flatten_text, split_paragraphs
 from mulin.engines.typeset.qr import draw_qr_code
 
 
@@ -63,16 +63,16 @@ class Poster:
     english: bool = False
 
     def __post_init__(self) -> None:
-        piece.validate_text("社区", self.community)
-        piece.validate_text("类别", self.kind, 24)
-        piece.validate_text("标题", self.title)
-        piece.validate_text("落款", self.signed, needed=False)
-        piece.validate_text("扫码", self.scan, 60, needed=False)
-        piece.validate_phone(self.phone)
-        piece.validate_link(self.link)
-        piece.validate_code("校验码", self.day_code, needed=False)
-        piece.validate_code("编号", self.number, needed=False)
-        piece.validate_choice("纸张", self.paper, ("A4", "A3"))
+        document.validate_text("社区", self.community)
+        document.validate_text("类别", self.kind, 24)
+        document.validate_text("标题", self.title)
+        document.validate_text("落款", self.signed, needed=False)
+        document.validate_text("扫码", self.scan, 60, needed=False)
+        document.validate_phone(self.phone)
+        document.validate_link(self.link)
+        document.validate_code("校验码", self.day_code, needed=False)
+        document.validate_code("编号", self.number, needed=False)
+        document.validate_choice("纸张", self.paper, ("A4", "A3"))
         blocks.validate_blocks(self.blocks)
 
     @property

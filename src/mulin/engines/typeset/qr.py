@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 import segno
 
-from mulin.engines.typeset.piece import BadSheet
+from mulin.engines.typeset.document import BadSheet
 
 
 class SvgImage(NamedTuple):

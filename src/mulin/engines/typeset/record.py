@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from datetime import date
 from typing import ClassVar, Literal
 
-from mulin.engines.typeset import blocks, piece
+from mulin.engines.typeset import blocks, document
 from mulin.engines.typeset.blocks import Block
 from mulin.engines.typeset.dates import format_chinese_date, format_english_date
-from mulin.engines.typeset.piece import TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset.document import TemplateData, flatten_text, split_paragraphs
 from mulin.engines.typeset.qr import draw_qr_code
 
 TABLE_WIDTH_CHARS = 36  # characters in the full width of a table, less the insets of its cells
@@ -62,15 +62,15 @@ class Record:
     size: Literal[12, 14, 16] = 12
 
     def __post_init__(self) -> None:
-        piece.validate_text("社区", self.community)
-        piece.validate_text("标题", self.title)
-        piece.validate_code("编号", self.number, needed=False)
-        piece.validate_text("情况", self.standing, 200, needed=False)
-        piece.validate_text("核对", self.proof, 400, needed=False)
-        piece.validate_text("扫码", self.scan, 60, needed=False)
-        piece.validate_phone(self.phone)
+        document.validate_text("社区", self.community)
+        document.validate_text("标题", self.title)
+        document.validate_code("编号", self.number, needed=False)
+        document.validate_text("情况", self.standing, 200, needed=False)
+        document.validate_text("核对", self.proof, 400, needed=False)
+        document.validate_text("扫码", self.scan, 60, needed=False)
+        document.validate_phone(self.phone)
         if self.link:
-            piece.validate_link(self.link)
+            document.validate_link(self.link)
         blocks.validate_blocks(self.blocks)
 
     @property

@@ -6,9 +6,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import ClassVar
 
-from mulin.engines.typeset import form, piece
+from mulin.engines.typeset import document, form
+from mulin.engines.typeset.document import BadSheet, TemplateData, flatten_text
 from mulin.engines.typeset.form import Blank, Choice
-from mulin.engines.typeset.piece import BadSheet, TemplateData, flatten_text
 
 MOST_LINES = 9  # what a quarter of a page holds beside its head and foot
 MOST_CHOICE = 26  # characters of a choice, its label and its options, that stay within two lines
@@ -48,13 +48,13 @@ class SmallForm:
     number: str = ""
 
     def __post_init__(self) -> None:
-        piece.validate_text("标题", self.title, 20)
-        piece.validate_text("社区", self.community)
-        piece.validate_text("会议", self.meeting)
-        piece.validate_text("须知", self.rule, 100)
-        piece.validate_code("序号", self.serial, needed=False)
-        piece.validate_code("编号", self.number, needed=False)
-        piece.validate_phone(self.phone)
+        document.validate_text("标题", self.title, 20)
+        document.validate_text("社区", self.community)
+        document.validate_text("会议", self.meeting)
+        document.validate_text("须知", self.rule, 100)
+        document.validate_code("序号", self.serial, needed=False)
+        document.validate_code("编号", self.number, needed=False)
+        document.validate_phone(self.phone)
         for field in self.fields:
             if not isinstance(field, Blank | Choice):
                 raise BadSheet("栏目", "小条上只能填写或选择")

@@ -9,9 +9,9 @@ from datetime import date
 from itertools import groupby
 from typing import ClassVar
 
-from mulin.engines.typeset import piece
+from mulin.engines.typeset import document
 from mulin.engines.typeset.dates import MONTHS, format_chinese_weekday, format_english_date
-from mulin.engines.typeset.piece import BadSheet, NarrowText, TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset.document import BadSheet, NarrowText, TemplateData, flatten_text, split_paragraphs
 
 MAX_NOTES = 20_000  # entries
 MARGIN_ROOM = 10  # characters of the margin's 9 points
@@ -46,13 +46,13 @@ class Noted:
     later: Sequence[tuple[str, str]] = ()
 
     def __post_init__(self) -> None:
-        piece.validate_text("时间", self.time, 20)
-        piece.validate_text("地点", self.place, needed=False)
-        piece.validate_text("正文", self.text, LONGEST, needed=False)
-        piece.validate_text_list("页边", self.margin, 4_000)
+        document.validate_text("时间", self.time, 20)
+        document.validate_text("地点", self.place, needed=False)
+        document.validate_text("正文", self.text, LONGEST, needed=False)
+        document.validate_text_list("页边", self.margin, 4_000)
         for when, text in self.later:
-            piece.validate_text("补记的时间", when, 60)
-            piece.validate_text("补记", text, LONGEST, needed=False)
+            document.validate_text("补记的时间", when, 60)
+            document.validate_text("补记", text, LONGEST, needed=False)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -90,13 +90,13 @@ class Volume:
     english: bool = False
 
     def __post_init__(self) -> None:
-        piece.validate_text("标题", self.title, 60)
-        piece.validate_text("写的人", self.writer)
-        piece.validate_text("社区", self.community)
-        piece.validate_text("年份", self.period, 60)
-        piece.validate_phone(self.phone)
-        piece.validate_text_list("说明", self.about, 300, at_most=10)
-        piece.validate_text("给捡到的人", self.found, 300, needed=False)
+        document.validate_text("标题", self.title, 60)
+        document.validate_text("写的人", self.writer)
+        document.validate_text("社区", self.community)
+        document.validate_text("年份", self.period, 60)
+        document.validate_phone(self.phone)
+        document.validate_text_list("说明", self.about, 300, at_most=10)
+        document.validate_text("给捡到的人", self.found, 300, needed=False)
         if not 1 <= len(self.notes) <= MAX_NOTES:
             raise BadSheet("内容", f"要有 1 到 {MAX_NOTES} 条")
         if any(after.day < before.day for before, after in zip(self.notes, self.notes[1:], strict=False)):

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 
 from mulin.engines.workbook.grid import SheetView
-from mulin.engines.workbook.heads import TableHeader, count_known_headings, list_heading_candidates
+from mulin.engines.workbook.headers import TableHeader, count_known_headings, list_heading_candidates
 from mulin.engines.workbook.hints import remove_spaces_nfkc
 from mulin.engines.workbook.references import REFERENCE, parse_area
 from mulin.engines.workbook.sheet import Value

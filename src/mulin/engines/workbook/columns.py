@@ -11,7 +11,7 @@ from mulin.engines.workbook import hints
 from mulin.engines.workbook.body import TableBody
 from mulin.engines.workbook.book import Workbook
 from mulin.engines.workbook.grid import SheetView
-from mulin.engines.workbook.heads import TableHeader
+from mulin.engines.workbook.headers import TableHeader
 from mulin.engines.workbook.layout import Column
 from mulin.engines.workbook.package import MAIN
 from mulin.engines.workbook.references import name_cell

@@ -11,7 +11,7 @@ from mulin.engines.workbook.body import TableBody, is_placeholder_value, read_ta
 from mulin.engines.workbook.book import Workbook
 from mulin.engines.workbook.columns import build_columns_from_headers, describe_columns
 from mulin.engines.workbook.grid import SheetView, looks_like_data
-from mulin.engines.workbook.heads import (
+from mulin.engines.workbook.headers import (
     MAX_HEADER_ROW,
     UNIT,
     HeadingPredicate,

@@ -9,11 +9,11 @@ from django.shortcuts import render
 from django.utils import translation
 
 import mulin
-from mulin.apps.voice.views.open311 import described
-from mulin.core.pages import Request, declare_page_access
+from mulin.apps.voice.views.open311 import openapi
 from mulin.core.places.queries import find_subdistrict
-from mulin.portal.api import shapes
-from mulin.portal.api.declaring import REQUESTS_PER_MINUTE, Endpoint, Parameter, add_cors_headers, list_endpoints
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.portal.api import schemas
+from mulin.portal.api.endpoints import REQUESTS_PER_MINUTE, Endpoint, Parameter, add_cors_headers, list_endpoints
 
 Schema = dict[str, Any]
 DISTRICT_KEY = {"type": "http", "scheme": "bearer", "description": "A key that the street has issued to its district."}
@@ -37,14 +37,14 @@ def _build_operation_spec(endpoint: Endpoint) -> Schema:
     responses: Schema = {
         "200": _build_response_spec(str(endpoint.summary), endpoint.schema),
         "304": {"description": "Not changed since the ETag or the date that was sent."},
-        "400": _build_response_spec("A parameter is wrong.", shapes.PROBLEM),
-        "429": _build_response_spec(f"More than {REQUESTS_PER_MINUTE} questions in a minute.", shapes.PROBLEM),
+        "400": _build_response_spec("A parameter is wrong.", schemas.PROBLEM),
+        "429": _build_response_spec(f"More than {REQUESTS_PER_MINUTE} questions in a minute.", schemas.PROBLEM),
     }
     if {"number", "cursor"} & {parameter.name for parameter in endpoint.parameters}:
-        responses["404"] = _build_response_spec("There is none.", shapes.PROBLEM)
+        responses["404"] = _build_response_spec("There is none.", schemas.PROBLEM)
     more: Schema = {}
     if endpoint.scope:
-        responses["401"] = _build_response_spec("The key is missing, wrong or revoked.", shapes.PROBLEM)
+        responses["401"] = _build_response_spec("The key is missing, wrong or revoked.", schemas.PROBLEM)
         more["security"] = [{"districtKey": []}]
     if endpoint.body is not None:
         more["requestBody"] = {"required": True, "content": {"application/json": {"schema": endpoint.body}}}
@@ -69,7 +69,7 @@ def build_openapi_document() -> Schema:
             "responses": {
                 "200": {"description": "CSV, UTF-8.", "content": {"text/csv": {"schema": {"type": "string"}}}},
                 "304": {"description": "Not changed since the ETag that was sent."},
-                "429": _build_response_spec("Too many questions in a minute.", shapes.PROBLEM),
+                "429": _build_response_spec("Too many questions in a minute.", schemas.PROBLEM),
             },
         }
     }
@@ -82,7 +82,7 @@ def build_openapi_document() -> Schema:
             "license": {"name": "AGPL-3.0-or-later", "identifier": "AGPL-3.0-or-later"},
         },
         "servers": [{"url": "/"}],
-        "paths": {**paths, **described.build_open311_openapi_paths()},
+        "paths": {**paths, **openapi.build_open311_openapi_paths()},
         "components": {"securitySchemes": {"districtKey": DISTRICT_KEY}},
     }
 

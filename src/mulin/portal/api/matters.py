@@ -16,24 +16,24 @@ from django.utils.translation import get_language, gettext_lazy
 
 from mulin.apps.voice.models import Commitment, Matter
 from mulin.apps.voice.queries import categories
-from mulin.apps.voice.queries.facts import (
+from mulin.apps.voice.queries.matters import STATES, MatterFilters, list_visible_matters
+from mulin.apps.voice.queries.public_data import (
     format_local_timestamp,
     iter_matter_table_rows,
     map_communities_by_path,
     serialize_matter,
     serialize_matters,
 )
-from mulin.apps.voice.queries.matters import STATES, MatterFilters, list_visible_matters
 from mulin.apps.voice.queries.timeline import build_thread_history
 from mulin.core import gate
-from mulin.core.csv_export import stream_csv
-from mulin.core.exports import NOBODY, mark_as_download
+from mulin.core.exports.disclosure import NOBODY, mark_as_download
+from mulin.core.exports.spreadsheets import stream_csv
 from mulin.core.gate import ANONYMOUS
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.records.days import to_local_date
 from mulin.core.records.queries import get_register_head
-from mulin.portal.api import shapes
-from mulin.portal.api.declaring import ApiResult, Parameter, add_cors_headers, api_endpoint, check_api_rate_limit
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.portal.api import schemas
+from mulin.portal.api.endpoints import ApiResult, Parameter, add_cors_headers, api_endpoint, check_api_rate_limit
 from mulin.portal.api.parameters import AFTER_NUMBER, LIMIT, NUMBER, PLACE, build_next_page_url
 
 PATH = "/api/v1/matters"
@@ -56,7 +56,7 @@ def _filter_public_matters(given: Mapping[str, Any], now: datetime) -> QuerySet[
     PATH,
     name="matters",
     summary=gettext_lazy("事项，新的在前。"),
-    schema=shapes.build_page_schema(shapes.MATTER),
+    schema=schemas.build_page_schema(schemas.MATTER),
     parameters=(
         Parameter("state", "How it stands.", {"enum": list(STATES)}),
         Parameter("category", "What it is about.", lambda: {"enum": list(categories.get_all_categories())}),
@@ -89,7 +89,7 @@ def list_matters_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
     PATH + "/{number}",
     name="matter",
     summary=gettext_lazy("一件事：谁答应了什么，一步步怎么办的。"),
-    schema=shapes.WHOLE_MATTER,
+    schema=schemas.WHOLE_MATTER,
     parameters=(NUMBER,),
 )
 def get_matter_json(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001

@@ -15,14 +15,14 @@ from mulin.apps.deliberation.queries.meeting import (
     build_meeting_page,
     load_meeting_record,
 )
-from mulin.apps.voice.queries.facts import format_local_timestamp, map_communities_by_path
+from mulin.apps.voice.queries.public_data import format_local_timestamp, map_communities_by_path
 from mulin.core import gate
 from mulin.core.gate import ANONYMOUS
 from mulin.core.meetings.models import Meeting
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
-from mulin.portal.api import shapes
-from mulin.portal.api.declaring import ApiResult, Parameter, api_endpoint
+from mulin.portal.api import schemas
+from mulin.portal.api.endpoints import ApiResult, Parameter, api_endpoint
 from mulin.portal.api.parameters import AFTER_NUMBER, LIMIT, NUMBER, PLACE, build_next_page_url
 
 PATH = "/api/v1/meetings"
@@ -51,7 +51,7 @@ def _serialize_meeting(row: Meeting, near: dict[str, Place]) -> dict[str, Any]:
     PATH,
     name="meetings",
     summary=gettext_lazy("会议，后召集的在前。"),
-    schema=shapes.build_page_schema(shapes.MEETING),
+    schema=schemas.build_page_schema(schemas.MEETING),
     parameters=(
         Parameter("state", "How it stands.", {"enum": [str(value) for value in Meeting.State.values]}),
         PLACE,
@@ -81,7 +81,7 @@ def list_meetings_json(given: Mapping[str, Any], now: datetime) -> ApiResult:  #
     PATH + "/{number}",
     name="meeting",
     summary=gettext_lazy("一次会议：议题、到了多少人、纪要。"),
-    schema=shapes.WHOLE_MEETING,
+    schema=schemas.WHOLE_MEETING,
     parameters=(NUMBER,),
 )
 def get_meeting_json(given: Mapping[str, Any], now: datetime) -> ApiResult:

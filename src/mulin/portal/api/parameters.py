@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from typing import Any
 from urllib.parse import urlencode
 
-from mulin.portal.api.declaring import Parameter
+from mulin.portal.api.endpoints import Parameter
 
 NUMBER_PATTERN = r"^[A-Z]{2,8}-[0-9]{4}-[0-9]{6,12}-[0-9]$"
 LIMIT = Parameter(

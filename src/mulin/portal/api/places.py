@@ -13,15 +13,15 @@ from mulin.core.gate import ANONYMOUS
 from mulin.core.places.geometry import E7
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES
-from mulin.portal.api import shapes
-from mulin.portal.api.declaring import ApiResult, api_endpoint
+from mulin.portal.api import schemas
+from mulin.portal.api.endpoints import ApiResult, api_endpoint
 
 
 @api_endpoint(
     "/api/v1/places",
     name="places",
     summary=gettext_lazy("街道和各个社区、村。"),
-    schema=shapes.build_object_schema(items=shapes.build_array_schema(shapes.PLACE)),
+    schema=schemas.build_object_schema(items=schemas.build_array_schema(schemas.PLACE)),
 )
 def list_places_json(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
     """Return the sub-district and all its communities and villages, unpaginated."""

@@ -12,8 +12,8 @@ from mulin.apps.voice.queries.rates import RateScope, compute_rates, compute_rat
 from mulin.apps.voice.queries.rates import RateSet as Rates
 from mulin.apps.voice.rules.rates import Rate, list_months_back
 from mulin.core.records.days import to_local_date
-from mulin.portal.api import shapes
-from mulin.portal.api.declaring import ApiResult, Parameter, api_endpoint
+from mulin.portal.api import schemas
+from mulin.portal.api.endpoints import ApiResult, Parameter, api_endpoint
 from mulin.portal.api.parameters import PLACE
 
 MONTHS = Parameter(
@@ -36,7 +36,7 @@ def _serialize_rates(found: Rates) -> dict[str, Any]:
     "/api/v1/rates",
     name="rates",
     summary=gettext_lazy("响应率、解决率、满意率：全街道的和各社区的。"),
-    schema=shapes.RATES,
+    schema=schemas.RATES,
     parameters=(MONTHS, PLACE),
 )
 def get_rates_json(given: Mapping[str, Any], now: datetime) -> ApiResult:

@@ -8,13 +8,13 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.voice.queries.facts import format_local_timestamp
-from mulin.core.access.naming import get_public_actor_names
+from mulin.apps.voice.queries.public_data import format_local_timestamp
+from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.records.entry_text import describe_entry, get_resident_label
 from mulin.core.records.queries import list_register_entries
 from mulin.core.records.writing import parse_entry_rows
-from mulin.portal.api import shapes
-from mulin.portal.api.declaring import ApiResult, Parameter, api_endpoint
+from mulin.portal.api import schemas
+from mulin.portal.api.endpoints import ApiResult, Parameter, api_endpoint
 from mulin.portal.api.parameters import LIMIT, build_next_page_url
 
 PATH = "/api/v1/register"
@@ -29,7 +29,7 @@ BEFORE = Parameter(
     PATH,
     name="register",
     summary=gettext_lazy("台账，新的在前：谁做了什么，没有谁说了什么。"),
-    schema=shapes.build_page_schema(shapes.LINE),
+    schema=schemas.build_page_schema(schemas.LINE),
     parameters=(LIMIT, BEFORE),
 )
 def list_register_entries_json(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001

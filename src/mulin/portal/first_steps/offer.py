@@ -6,10 +6,10 @@ from dataclasses import dataclass
 
 from django.utils.translation import gettext as _
 
-from mulin.core import menu
-from mulin.core.language import is_english_active
-from mulin.core.pages import Request
+from mulin.core.i18n.language import is_english_active
 from mulin.core.practices.state import get_feature_switches
+from mulin.core.web import menu
+from mulin.core.web.pages import Request
 from mulin.portal.first_steps import public, staff
 from mulin.portal.first_steps.step import FirstStep
 

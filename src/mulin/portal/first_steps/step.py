@@ -9,7 +9,7 @@ from django.utils.functional import Promise
 
 from mulin.core.access.capabilities import ROLES
 from mulin.core.gate import Viewer
-from mulin.core.pages import may_open_url
+from mulin.core.web.pages import may_open_url
 
 
 @dataclass(frozen=True)

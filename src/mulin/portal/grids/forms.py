@@ -13,10 +13,10 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.access.actions.grids import LONGEST_NAME, compute_grid_version
 from mulin.core.access.grid_workers import list_grid_worker_candidates
-from mulin.core.fields import PhoneField, TokenForm
+from mulin.core.forms.fields import PhoneField, TokenForm
 from mulin.core.places.grids import GridMap, get_grid_title
 from mulin.core.places.models import Grid, Kind, Place
-from mulin.core.places.normal import build_natural_sort_key
+from mulin.core.places.normalization import build_natural_sort_key
 from mulin.core.places.queries import find_place_by_address
 from mulin.core.places.table import HomeAddressFormatter
 

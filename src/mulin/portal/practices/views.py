@@ -18,13 +18,13 @@ from mulin.apps.care.models import Pair
 from mulin.apps.sharing.models import Loan
 from mulin.core.access.capabilities import PERMISSIONS
 from mulin.core.gate import Grant, Viewer
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_permitted_places
 from mulin.core.practices.actions import VERB, list_affected_features, switch_feature
 from mulin.core.practices.registry import Practice, find_feature, find_owning_feature, list_switchable_features
 from mulin.core.practices.state import get_feature_switches
-from mulin.core.records import owed
+from mulin.core.records import tasks
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, serve_action
 from mulin.core.workbench.action_pages import get_requested_action
 
@@ -33,15 +33,15 @@ def _count_work_in_progress(practices: list[Practice], place: Place, by: Viewer,
     """Count the open tasks of anybody by type, the active pairs and the loans of the given features."""
     # A stand-in with every permission at the place sees everybody's tasks; only counts are shown.
     anybody = Viewer(ref=by.ref, grants=tuple(Grant(verb, place.path) for verb in PERMISSIONS))
-    counts = Counter(task.kind.name for task in owed.list_open_tasks(anybody, now=now))
+    counts = Counter(task.kind.name for task in tasks.list_open_tasks(anybody, now=now))
     kinds = [
-        kind for kind in owed.list_task_types() if counts[kind.name] and find_owning_feature(kind.name) in practices
+        kind for kind in tasks.list_task_types() if counts[kind.name] and find_owning_feature(kind.name) in practices
     ]
     loans = Loan.objects.filter(station__place_path__startswith=place.path, state="out")
     pairs = Pair.objects.filter(person__place_path__startswith=place.path, state=Pair.State.ACTIVE)
     return {
         "pairs": pairs.count() if any(one.code == "care" for one in practices) else 0,
-        "tasks": [(kind.title, counts[kind.name], owed.is_always_listed_task(kind)) for kind in kinds],
+        "tasks": [(kind.title, counts[kind.name], tasks.is_always_listed_task(kind)) for kind in kinds],
         "loans": loans.count() if any(one.code == "sharing" for one in practices) else 0,
     }
 

@@ -41,15 +41,15 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind, Office
 from mulin.core.groups.queries import filter_offices_held_on
 from mulin.core.meetings.models import Meeting
+from mulin.core.parsing import normalize_input
 from mulin.core.people import phone as phones
 from mulin.core.places.models import Facility, Need
-from mulin.core.places.walking import build_in_force_filter
+from mulin.core.places.walking_network import build_in_force_filter
 from mulin.core.records import search as index
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Thread
-from mulin.core.typed import normalize_input
-from mulin.engines.text.questions import broaden_search_question
-from mulin.portal.addresses import PAGES
+from mulin.engines.text.query_parsing import broaden_search_question
+from mulin.portal.public_pages import PAGES
 from mulin.portal.search.query import Cells, SearchSource
 
 NUMBER = "thread__number"

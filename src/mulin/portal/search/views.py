@@ -26,7 +26,7 @@ from mulin.apps.voice.queries.voices import match_speaker_phone, match_unregiste
 from mulin.apps.voice.rules.matter import Phase
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.parsing import normalize_input
 from mulin.core.people import phone as phones
 from mulin.core.people import queries as people
 from mulin.core.people.models import Person
@@ -34,11 +34,11 @@ from mulin.core.places.queries import get_community_path
 from mulin.core.records import search as search_index
 from mulin.core.records.models import Thread
 from mulin.core.records.numbering import BadNumber, parse_register_number
-from mulin.core.typed import normalize_input
-from mulin.engines.text.questions import broaden_search_question, parse_search_question
-from mulin.engines.text.showing import ExcerptPart, build_search_excerpt
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.engines.text.excerpts import ExcerptPart, build_search_excerpt
+from mulin.engines.text.query_parsing import broaden_search_question, parse_search_question
 from mulin.engines.text.tokens import normal
-from mulin.portal.addresses import get_thread_link
+from mulin.portal.public_pages import get_thread_link
 from mulin.portal.search.query import SearchSource, search_all_sources
 from mulin.portal.search.sources import FOR_ALL, FOR_STAFF
 from mulin.portal.templatetags.mulin import day

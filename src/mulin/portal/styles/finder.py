@@ -12,7 +12,7 @@ from django.conf import settings
 from django.contrib.staticfiles.finders import AppDirectoriesFinder
 from django.core.files.storage import FileSystemStorage
 
-from mulin.portal.styles.lowering import transpile_css
+from mulin.portal.styles.legacy_css import transpile_css
 
 _transpile_cached = lru_cache(maxsize=64)(transpile_css)
 

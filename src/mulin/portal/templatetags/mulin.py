@@ -18,18 +18,19 @@ from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from mulin.core import language, news, retelling
-from mulin.core.fields import PlannedDateMixin
+from mulin.core.forms.fields import PlannedDateMixin
+from mulin.core.forms.readback import only_awaits_confirmation
 from mulin.core.groups.queries import NAMES
-from mulin.core.language import is_english_active
+from mulin.core.i18n import language, stored_titles
+from mulin.core.i18n.language import is_english_active
 from mulin.core.places import opening_hours_parser
 from mulin.core.places.queries import HOTLINE
 from mulin.core.places.queries import NAMES as PLACE_NAMES
 from mulin.core.practices.state import get_feature_switches
-from mulin.core.readback import only_awaits_confirmation
+from mulin.core.publications import news
 from mulin.core.records.calendar import list_years_without_holidays
 from mulin.core.records.numbering import PATTERN as NUMBER
-from mulin.engines.text.showing import ExcerptPart
+from mulin.engines.text.excerpts import ExcerptPart
 
 register = template.Library()
 BEGINNING = date(2000, 1, 1)  # stored as the first day of the rules that Mulin comes with
@@ -277,7 +278,7 @@ def phrases(text: str) -> SafeString:
 @register.filter
 def retold(text: str) -> str:
     """Translate a title that Mulin composed and stored in Chinese into the visitor's language."""
-    return retelling.translate_stored_text(text, NAMES.translate_name)
+    return stored_titles.translate_stored_text(text, NAMES.translate_name)
 
 
 @register.filter

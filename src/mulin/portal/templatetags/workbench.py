@@ -7,7 +7,7 @@ from datetime import datetime
 from django import template
 from django.db.models import Model
 
-from mulin.core.access import naming
+from mulin.core.access import actor_names
 from mulin.core.access.actions.saved_views import list_saved_views
 from mulin.core.access.models import SavedView
 from mulin.core.records import day_corrections
@@ -30,7 +30,7 @@ def saved_views(context: template.Context, asked: ListRequest) -> list[tuple[Sav
 def corrected_days(row: Model | None) -> list[tuple[str, str, datetime]]:
     """List each correction of a record's dates as a sentence, with who made it and when."""
     rows = list(day_corrections.list_date_corrections(row)) if row else []
-    names = naming.get_public_actor_names(one.by for one in rows) if rows else {}
+    names = actor_names.get_public_actor_names(one.by for one in rows) if rows else {}
     return [
         (day_corrections.describe_date_correction(one.label, one.was, one.value), names.get(one.by, ""), one.at)
         for one in rows

@@ -14,7 +14,7 @@ from django.utils.translation import ngettext
 from mulin.apps.care.models import Visit
 from mulin.apps.care.queries.pairs import select_managed_pairs
 from mulin.apps.voice.models import VoiceLink
-from mulin.apps.voice.queries.counted import cache_count
+from mulin.apps.voice.queries.cached_counts import cache_count
 from mulin.core.gate import Viewer
 from mulin.core.places.queries import list_path_prefixes
 from mulin.core.records.days import end_of_day, start_of_day, to_local_date

@@ -13,7 +13,7 @@ from django.utils.translation import ngettext
 
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries import voices
-from mulin.apps.voice.queries.counted import cache_count
+from mulin.apps.voice.queries.cached_counts import cache_count
 from mulin.apps.voice.queries.matters import build_state_condition
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Outcome, Phase
 from mulin.core.gate import Viewer

@@ -13,14 +13,14 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop, ngettext
 
 from mulin.core import gate
-from mulin.core.access import hands
-from mulin.core.access.actions.looks import write_access_log_rows
+from mulin.core.access import task_assignment
+from mulin.core.access.actions.access_log import write_access_log_rows
 from mulin.core.gate import Viewer
-from mulin.core.language import format_short_date, to_local_time
+from mulin.core.i18n.language import format_short_date, to_local_time
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import get_community_path, list_path_prefixes
-from mulin.core.records import owed
+from mulin.core.records import tasks as records_tasks
 from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Cell, build_hours_late_cell
 from mulin.portal.templatetags.mulin import of_place, retold
@@ -50,8 +50,8 @@ ICONS = {  # by the first part of a kind's name
 class TaskItem:
     """A task with its assignee; `add_task_details` adds the resident, the place and the community."""
 
-    task: owed.Task
-    hand: hands.Assignee
+    task: records_tasks.Task
+    hand: task_assignment.Assignee
     now: datetime
     today: date
     person: Person | None = None
@@ -132,9 +132,9 @@ def filter_tasks_by_view(items: Sequence[TaskItem], view: str) -> list[TaskItem]
 
 def list_task_items(viewer: Viewer, now: datetime) -> list[TaskItem]:
     """List all of the viewer's open tasks with their assignees, urgent ones first."""
-    tasks, today = owed.list_open_tasks(viewer, now=now), to_local_date(now)
-    known = hands.find_task_assignees(tasks, viewer, today)
-    return [TaskItem(task, known[hands.compute_task_hash(task)], now, today) for task in tasks]
+    tasks, today = records_tasks.list_open_tasks(viewer, now=now), to_local_date(now)
+    known = task_assignment.find_task_assignees(tasks, viewer, today)
+    return [TaskItem(task, known[task_assignment.compute_task_hash(task)], now, today) for task in tasks]
 
 
 def add_task_details(items: Sequence[TaskItem], viewer: Viewer, now: datetime, *, named: Sequence[TaskItem]) -> None:
@@ -178,7 +178,7 @@ class TaskRow:
         return self.items[0]
 
     @property
-    def kind(self) -> owed.TaskType:
+    def kind(self) -> records_tasks.TaskType:
         """Return the type of the row's tasks."""
         return self.first.task.kind
 

@@ -12,10 +12,10 @@ from pathlib import Path
 from typing import Any
 
 from mulin.core.storage import StorageUnavailable
-from mulin.project import faults, migrating
-from mulin.project.backup import into_store, unfinished
+from mulin.project import command_errors, migrating
+from mulin.project.backup import object_store_restore, restore_marker
 from mulin.project.backup.refusals import Unusable, describe_system_error
-from mulin.project.ready import NotReady, prepare
+from mulin.project.django_setup import NotReady, prepare
 
 DONE, WRONG, REFUSED = 0, 1, 2
 
@@ -78,7 +78,7 @@ def run_backup_command(args: argparse.Namespace) -> int:
 
     from django.utils import timezone  # noqa: PLC0415
 
-    from mulin.project.backup import copies, making  # noqa: PLC0415
+    from mulin.project.backup import copies, creation  # noqa: PLC0415
     from mulin.project.backup import status as backup_status  # noqa: PLC0415
     from mulin.project.backup.backup_folder import BackupFolder  # noqa: PLC0415
 
@@ -88,7 +88,7 @@ def run_backup_command(args: argparse.Namespace) -> int:
             return _print_error("--keep 至少是 1。 --keep is at least 1.")
         rule = replace(plan.rule, daily=args.keep) if args.keep else plan.rule
         shelf = BackupFolder((args.to or plan.root).resolve())
-        made = making.create_backup_set(shelf, rule, now=timezone.now(), recipient=plan.recipient)
+        made = creation.create_backup_set(shelf, rule, now=timezone.now(), recipient=plan.recipient)
     except Unusable as no:
         return _print_error(no)
     closed = made.manifest
@@ -136,9 +136,9 @@ def _has_installation(home: Path) -> bool:
 def run_restore_command(args: argparse.Namespace) -> int:
     """Run `mulin restore`: restore a backup set into a new home or an empty database."""
     home = (args.to_home or Path(os.environ.get("MULIN_HOME", ".mulin"))).resolve()
-    work, role = home / unfinished.WORK_FOLDER, migrating.switch_to_owner_role()
-    store = into_store.detach_store_settings()
-    if (work / unfinished.SETTLING).exists():
+    work, role = home / restore_marker.WORK_FOLDER, migrating.switch_to_owner_role()
+    store = object_store_restore.detach_store_settings()
+    if (work / restore_marker.SETTLING).exists():
         return _resume_restore(work, home, store)
     if _has_installation(home):
         return _print_error(
@@ -158,10 +158,10 @@ def run_restore_command(args: argparse.Namespace) -> int:
         os.environ["DATABASE_URL"] = ""
     try:
         prepare()
-        from mulin.project.backup import bringing  # noqa: PLC0415
+        from mulin.project.backup import unpack  # noqa: PLC0415
 
-        into_store.require_empty_store(store)
-        status = bringing.unpack_backup(
+        object_store_restore.require_empty_store(store)
+        status = unpack.unpack_backup(
             args.source,
             keys=args.keys,
             identity=args.identity,
@@ -173,7 +173,7 @@ def run_restore_command(args: argparse.Namespace) -> int:
             migrating.grant_application_privileges(role)
     except (Unusable, StorageUnavailable) as no:
         shutil.rmtree(work, ignore_errors=True)
-        return _print_error(faults.explain_known_error(no))
+        return _print_error(command_errors.explain_known_error(no))
     except Exception as error:
         shutil.rmtree(work, ignore_errors=True)
         if isinstance(error, NotReady) or not (said := describe_system_error(error)):
@@ -181,7 +181,7 @@ def run_restore_command(args: argparse.Namespace) -> int:
         return _print_error(
             f"没有恢复成：{said}。什么也没有留下，可以再来一次。 Nothing was restored, try again ({error})."
         )
-    from mulin.project.backup import bringing as moved  # noqa: PLC0415
+    from mulin.project.backup import unpack as moved  # noqa: PLC0415
 
     moved.finalize_restore(work, home, good=status == DONE, store=store)
     if status == DONE:
@@ -195,8 +195,8 @@ def _resume_restore(work: Path, home: Path, store: dict[str, Any] | None) -> int
     """Finish a restore that was killed after verification, by moving the result into place."""
     os.environ["MULIN_HOME"] = str(work)
     prepare()
-    into_store.upload_restored_files(store, work)
-    unfinished.move_restore_into_place(work, home)
+    object_store_restore.upload_restored_files(store, work)
+    restore_marker.move_restore_into_place(work, home)
     _print_line(f"✓ 上次的恢复已经核对好，只差最后一步，现在做完了 the restore that was cut off is finished: {home}")
     return DONE
 
@@ -206,12 +206,12 @@ def run_drill_command(args: argparse.Namespace) -> int:
     prepare()
     from django.utils import timezone  # noqa: PLC0415
 
-    from mulin.project.backup import drilling  # noqa: PLC0415
+    from mulin.project.backup import restore_drill  # noqa: PLC0415
     from mulin.project.backup import status as backup_status  # noqa: PLC0415
     from mulin.project.backup.backup_folder import BackupFolder  # noqa: PLC0415
 
     try:
-        done = drilling.run_restore_drill(
+        done = restore_drill.run_restore_drill(
             BackupFolder(backup_status.read_backup_settings().root),
             now=timezone.now(),
             identity=args.identity,
@@ -220,7 +220,7 @@ def run_drill_command(args: argparse.Namespace) -> int:
     except Unusable as no:
         return _print_error(no)
     _print_line(f"{done.name} · {done.seconds:.1f} s · {', '.join(done.checked)}")
-    if done.checked == (drilling.PARTS,) and done.good:
+    if done.checked == (restore_drill.PARTS,) and done.good:
         _print_line(
             "加密的备份只核对了字节；完整演练要 --identity。 Only bytes were checked; give --identity for the rest."
         )

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from mulin.project.backup import manifest, opening, order
 from mulin.project.backup.backup_folder import MANIFEST, BackupFolder
-from mulin.project.backup.making import FILES, BackupResult
+from mulin.project.backup.creation import FILES, BackupResult
 from mulin.project.backup.refusals import Unusable, describe_system_error
 from mulin.project.backup.status import BackupSettings
 from mulin.project.backup.streams import read_file_chunks, sync_folder, write_backup_part

@@ -23,7 +23,7 @@ from django.apps import apps
 from django.db.models import Model
 
 from mulin import canon
-from mulin.core.labels import get_stored_label
+from mulin.core.db.labels import get_stored_label
 from mulin.core.records import appendonly
 from mulin.project.backup import order
 from mulin.project.backup.refusals import Unusable

@@ -22,7 +22,7 @@ from mulin.core import storage
 from mulin.core.records import checks
 from mulin.core.records.models import Attachment, Sealed, SealKey
 from mulin.core.storage.filesystem import fsync_path
-from mulin.project.backup import erasing, keys_file, locked, order, unfinished
+from mulin.project.backup import encryption, erasure_replay, keys_file, order, restore_marker
 from mulin.project.backup.backup_folder import open_scratch_folder
 from mulin.project.backup.keys_file import KeysFile
 from mulin.project.backup.manifest import Manifest, fingerprint_secret_key
@@ -156,7 +156,7 @@ def restore_backup_set(
         cursor.execute("SELECT COUNT(*) FROM django_migrations")
         done.migrated = cursor.fetchone()[0] - before
     step("已删除的再删一遍 · erasing again")
-    done.erased = erasing.replay_erasures(keys, now=now, wrong=done.wrong)
+    done.erased = erasure_replay.replay_erasures(keys, now=now, wrong=done.wrong)
     done.told += [*found.damaged, *_check_attachment_hashes()]
     step("全部核对 · verifying")
     done.wrong += [f"{finding.where}: {finding.what}" for finding in checks.run_integrity_checks()]
@@ -170,7 +170,7 @@ def _read_sealed_rows(found: OpenedBackup, keys: KeysFile) -> Iterator[tuple[lis
             read_backup_part(found.get_part_path("sealed"), unsqueezed, found.identity)
             unsqueezed.end()
         with (plain / "sealed").open("rb") as lines:
-            yield from locked.decrypt_sealed_rows(lines, keys.keys, found.manifest)
+            yield from encryption.decrypt_sealed_rows(lines, keys.keys, found.manifest)
 
 
 def _insert_sealed_rows(found: OpenedBackup, keys: KeysFile) -> None:
@@ -225,7 +225,7 @@ def _restore_postgres(found: OpenedBackup, keys: KeysFile) -> None:
                 f"这个数据库里 schema {source} 有人在用，备份要先落在那里。请换一个数据库。 "
                 f"Schema {source} is in use in this database: restore into another database."
             )
-        unfinished.create_restore_marker(cursor, source)
+        restore_marker.create_restore_marker(cursor, source)
         for name in {source, target}:  # empty ones; the archive makes its own, `public` too
             cursor.execute(f'DROP SCHEMA IF EXISTS "{name}"')
     with open_scratch_folder(settings.HOME) as plain:
@@ -236,7 +236,7 @@ def _restore_postgres(found: OpenedBackup, keys: KeysFile) -> None:
                 locate_postgres_tool("pg_restore"), "--no-owner", "--no-privileges", "--exit-on-error", f"--section={section}",
                 *build_connection_args(entry), str(plain / "data"),
             ]  # fmt: skip
-            env = {**build_password_env(entry), "PGAPPNAME": unfinished.format_application_name(target)}
+            env = {**build_password_env(entry), "PGAPPNAME": restore_marker.format_application_name(target)}
             done = subprocess.run(command, env=env, capture_output=True, check=False)  # noqa: S603 - a fixed command
             if done.returncode:
                 said = done.stderr.decode(errors="replace").strip()
@@ -248,7 +248,7 @@ def _restore_postgres(found: OpenedBackup, keys: KeysFile) -> None:
     with transaction.atomic(), connection.cursor() as cursor:
         if source != target:
             schemas.move_schema_contents(cursor, source=source, target=target)
-        unfinished.mark_schema_in_place(cursor)
+        restore_marker.mark_schema_in_place(cursor)
     connection.close()
 
 

@@ -13,10 +13,10 @@ from mulin.core.jobs.models import Job
 from mulin.core.jobs.work import ForAnotherServer, JobRun
 from mulin.core.refusals import Refusal
 from mulin.project import nightly
-from mulin.project.backup import copies, drilling, making, status
+from mulin.project.backup import copies, creation, restore_drill, status
 from mulin.project.backup.backup_folder import BackupFolder
 from mulin.project.backup.refusals import Unusable
-from mulin.project.serving import presence
+from mulin.project.serving import peer_checks
 
 BACKUP, DRILL = "backup", "drill"
 OTHER_SERVER_WAIT = timedelta(hours=1)  # for the server that holds the newest set
@@ -28,7 +28,7 @@ def run_backup_job(work: JobRun) -> None:
     try:
         plan = status.read_backup_settings()
         with work.held():
-            made = making.create_backup_set(
+            made = creation.create_backup_set(
                 BackupFolder(plan.root), plan.rule, now=work.now(), recipient=plan.recipient
             )
             copies.copy_backup_to_mirrors(made, plan, now=work.now())
@@ -49,15 +49,19 @@ def run_drill_job(work: JobRun) -> None:
     try:
         plan, newest = status.read_backup_settings(), status.find_latest_backup()
         elsewhere = newest.server_id if newest else ""
-        if elsewhere and work.now() - work.job.asked_at < OTHER_SERVER_WAIT and presence.is_server_running(elsewhere):
+        if (
+            elsewhere
+            and work.now() - work.job.asked_at < OTHER_SERVER_WAIT
+            and peer_checks.is_server_running(elsewhere)
+        ):
             raise ForAnotherServer
         with work.held():
             if elsewhere:  # the newest set lies on a machine that is away, so it protects nobody
-                made = making.create_backup_set(
+                made = creation.create_backup_set(
                     BackupFolder(plan.root), plan.rule, now=work.now(), recipient=plan.recipient
                 )
                 copies.copy_backup_to_mirrors(made, plan, now=work.now())
-            done = drilling.run_restore_drill(BackupFolder(plan.root), now=work.now())
+            done = restore_drill.run_restore_drill(BackupFolder(plan.root), now=work.now())
             status.publish_backup_status(work.now())
     except Unusable as no:
         raise Refusal(str(no)) from no

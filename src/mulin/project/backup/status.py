@@ -10,7 +10,7 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from mulin.core import servers
+from mulin.core.db import servers
 from mulin.core.storage import StorageUnavailable
 from mulin.project import server_reports
 from mulin.project.backup import manifest

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from mulin.apps.collective.rules import rent
-from mulin.apps.collective.rules.sharing import apportion_by_stakes
+from mulin.apps.collective.rules.apportionment import apportion_by_stakes
 from mulin.project.bench import Figure, Options, time_interleaved
 from mulin.project.bench.cluster import provide_database_url
 from mulin.project.bench.pages import town
@@ -64,7 +64,7 @@ def _import_spreadsheets(place: Any, files: list[tuple[str, bytes]], now: dateti
 
 
 def _build_spreadsheets(assets: int, leases: int, year: int) -> list[tuple[str, bytes]]:
-    from mulin.core.csv_export import build_xlsx  # noqa: PLC0415
+    from mulin.core.exports.spreadsheets import build_xlsx  # noqa: PLC0415
 
     kinds = ("店面", "厂房", "鱼塘", "土地")
     owned = [(f"Z{n}", f"{n} 号资产", kinds[n % 4], 40 + n % 90, 1000 * n) for n in range(assets)]

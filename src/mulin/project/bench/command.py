@@ -18,7 +18,7 @@ from typing import Any
 
 from mulin.project import bench
 from mulin.project.bench import contract, report
-from mulin.project.ready import preload_slow_libraries
+from mulin.project.django_setup import preload_slow_libraries
 
 FILES = ("train", "test", "topics", "pbf", "pmed")
 

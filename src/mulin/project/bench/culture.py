@@ -14,7 +14,7 @@ from contextlib import ExitStack
 from pathlib import Path
 
 from mulin.engines import sample
-from mulin.engines.sample.lots import SCRIPT
+from mulin.engines.sample.lottery import SCRIPT
 from mulin.project.bench import Figure, Options
 from mulin.project.bench.cluster import provide_database_url
 from mulin.project.bench.pages import town
@@ -35,12 +35,12 @@ def run(options: Options) -> Iterator[Figure]:
         town.set_up_django_in_folder(Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-"))), url)
         stack.callback(town.close_database_connections)
         # These modules import models, so they can only be loaded once Django is set up.
-        from mulin.project.bench.pages import activities, phones  # noqa: PLC0415
+        from mulin.project.bench.pages import activities, streaming_load  # noqa: PLC0415
         from mulin.project.demo import build  # noqa: PLC0415
 
         build.migrate_database()
         yield from activities.bench_attendance_roll(3 * rounds)
-        yield from phones.bench_film_streaming(rounds // 3)
+        yield from streaming_load.bench_film_streaming(rounds // 3)
 
 
 def _get_child_cpu_seconds() -> float:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from mulin.apps.press.paper.identity import load_logo_fonts, pack_drawings_as_zip
+from mulin.apps.press.paper.branding import load_logo_fonts, pack_drawings_as_zip
 from mulin.engines import identity
 from mulin.project.bench import Figure, Options, time_interleaved
 from mulin.project.demo.layout import COMMUNITIES

@@ -25,7 +25,7 @@ from mulin.engines.typeset.newspaper import (
     fit_stories_to_pages,
     render_issue_pdf,
 )
-from mulin.engines.typeset.newspaper.setting import PageElement, build_page_elements
+from mulin.engines.typeset.newspaper.rendering import PageElement, build_page_elements
 from mulin.project.bench import Figure, Options, identity, is_peer_installed, time_interleaved
 from mulin.project.bench.pages import bench_community_page
 

@@ -23,7 +23,7 @@ import numpy as np
 import openpyxl
 
 from mulin.engines.text import Example, Index, Message, Model, Topic, categorise, topics, train
-from mulin.engines.text.grams import normalize_without_spaces
+from mulin.engines.text.ngrams import normalize_without_spaces
 from mulin.engines.text.quality import compute_macro_f1
 from mulin.project.bench import Figure, Missing, Options, is_peer_installed, time_interleaved
 

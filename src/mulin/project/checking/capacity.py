@@ -11,7 +11,7 @@ from pathlib import Path
 from django.db import connection
 
 from mulin.project.checking.finding import UNSAFE, WARNING, Finding
-from mulin.project.ready import NotReady
+from mulin.project.django_setup import NotReady
 from mulin.project.serving import sizes
 
 SPARE_MB = 400  # for a drill, a newspaper or a long list

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from datetime import datetime
 from typing import TYPE_CHECKING, Any
 
-from mulin.project.ready import NotReady, prepare
+from mulin.project.django_setup import NotReady, prepare
 
 if TYPE_CHECKING:
     from mulin.project.checking.finding import Finding

@@ -15,11 +15,11 @@ from mulin.core.records import appendonly
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.records.queries import find_latest_sealed_day
-from mulin.project import faults, migrating
-from mulin.project.backup import unfinished
+from mulin.project import command_errors, migrating
+from mulin.project.backup import restore_marker
 from mulin.project.checking import capacity
 from mulin.project.checking.finding import UNSAFE, WARNING, Finding
-from mulin.project.serving.obstacles import check_unknown_migrations, count_pending_migrations
+from mulin.project.serving.preflight import check_unknown_migrations, count_pending_migrations
 
 CLOCK_TOLERANCE = timedelta(minutes=5)
 MAX_JOB_WAIT = timedelta(minutes=10)
@@ -28,7 +28,7 @@ MAX_JOB_WAIT = timedelta(minutes=10)
 def check_database(now: datetime) -> Iterator[Finding]:
     """Yield findings about the database, stopping at the first problem that prevents the other checks."""
     try:
-        if unfinished.has_unfinished_restore(settings.HOME):
+        if restore_marker.has_unfinished_restore(settings.HOME):
             yield _build_partial_restore_finding()
             return
         if not MigrationRecorder(connection).has_table():
@@ -36,7 +36,7 @@ def check_database(now: datetime) -> Iterator[Finding]:
             return
         steps, refusal = count_pending_migrations(), check_unknown_migrations()
     except DatabaseError as error:
-        yield Finding.from_message(UNSAFE, "database", faults.explain_database_error(error))
+        yield Finding.from_message(UNSAFE, "database", command_errors.explain_database_error(error))
         return
     if refusal:
         yield Finding.from_message(UNSAFE, "newer", refusal)

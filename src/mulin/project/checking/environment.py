@@ -12,8 +12,8 @@ from pathlib import Path
 from django.conf import settings
 from django.core import checks
 
-from mulin.core.notifications import ports
-from mulin.core.notifications.short_forms import TemplateKind
+from mulin.core.notifications import backends
+from mulin.core.notifications.template_fields import TemplateKind
 from mulin.project import storage_settings
 from mulin.project.checking.finding import UNSAFE, WARNING, Finding
 from mulin.project.upkeep import alerts
@@ -174,14 +174,14 @@ def check_unknown_variables(environ: Mapping[str, str]) -> Iterator[Finding]:
 
 def _check_notification_gateways() -> Iterator[Finding]:
     """Report notification gateways that are configured but cannot be used."""
-    for way, setting in ports.GATEWAY_SETTINGS.items():
-        name = ports.get_backend_setting(way)
-        if fault := ports.find_gateway_setting_error(way):
+    for way, setting in backends.GATEWAY_SETTINGS.items():
+        name = backends.get_backend_setting(way)
+        if fault := backends.find_gateway_setting_error(way):
             yield Finding(
                 UNSAFE, "port", f"{setting}={name} 没有设全，{way.label}发不出去。", f"{setting}={name} is incomplete.",
                 *fault,
             )  # fmt: skip
-        elif name and ports.find_channel_backend(way) is None:
+        elif name and backends.find_channel_backend(way) is None:
             yield Finding(
                 UNSAFE, "port", f"{setting}={name} 用不了，{way.label}发不出去。", f"{setting}={name} names no port.",
                 "请写 file、console、aliyun（短信）、official（微信）、smtp（邮件），或者自己的 package.module:Class。",
@@ -190,8 +190,8 @@ def _check_notification_gateways() -> Iterator[Finding]:
 
 
 def _check_alert_recipients() -> Iterator[Finding]:
-    for way in sorted({way for way, _to in alerts.list_alert_recipients() if not ports.get_backend_setting(way)}):
-        setting = ports.GATEWAY_SETTINGS[way]
+    for way in sorted({way for way, _to in alerts.list_alert_recipients() if not backends.get_backend_setting(way)}):
+        setting = backends.GATEWAY_SETTINGS[way]
         yield Finding(
             WARNING, "alerts", "MULIN_ALERT_TO 里有人收不到提醒。", "Somebody in MULIN_ALERT_TO cannot be reached.",
             f"请设好 {setting}。", f"Set {setting}.",

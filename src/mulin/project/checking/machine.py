@@ -10,9 +10,10 @@ from pathlib import Path
 from django.conf import settings
 from django.db import connection
 
-from mulin.core import servers, storage
+from mulin.core import storage
+from mulin.core.db import servers
 from mulin.engines.typeset.fonts import FontBook, NoFont
-from mulin.project import faults, server_reports
+from mulin.project import command_errors, server_reports
 from mulin.project.backup import status
 from mulin.project.backup.refusals import Unusable
 from mulin.project.backup.snapshot import find_tool
@@ -109,7 +110,7 @@ def _check_object_store() -> Iterator[Finding]:
         storage.read_file(name)
         storage.delete_file(name)
     except storage.StorageUnavailable as error:
-        chinese, _newline, english = faults.explain_storage_error(error).partition("\n")
+        chinese, _newline, english = command_errors.explain_storage_error(error).partition("\n")
         yield Finding(UNSAFE, "store", chinese, english, "", "")
         return
     if backend.keeps_versions():

@@ -12,7 +12,7 @@ class ChecklistConfig(AppConfig):
 
     def ready(self) -> None:
         """Make the checklist the administrator's landing page while setup is unfinished."""
-        from mulin.core.access import pending  # noqa: PLC0415
+        from mulin.core.access import pending_sign_in  # noqa: PLC0415
         from mulin.project.checklist import progress  # noqa: PLC0415
 
-        pending.register_landing_page(progress.choose_landing_page)
+        pending_sign_in.register_landing_page(progress.choose_landing_page)

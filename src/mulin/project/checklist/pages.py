@@ -13,8 +13,8 @@ from django.shortcuts import redirect
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
-from mulin.core.pages import Request
-from mulin.core.submit import update_form_version
+from mulin.core.web.pages import Request
+from mulin.core.web.submit import update_form_version
 from mulin.core.workbench import Action, ActionSubject
 from mulin.core.workbench.action_pages import render_action
 

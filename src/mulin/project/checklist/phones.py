@@ -12,15 +12,15 @@ from django.http import HttpResponse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.core.fields import PhoneField
+from mulin.core.forms.fields import PhoneField
 from mulin.core.gate import Viewer
 from mulin.core.groups.actions import update_group
 from mulin.core.groups.models import GroupKind
 from mulin.core.groups.queries import list_responsible_units
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.actions import rename_place
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_communities
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_action
 from mulin.project.checklist.pages import build_checklist_subject
 from mulin.project.checklist.progress import SETUP_PERMISSION, get_managed_street_or_404

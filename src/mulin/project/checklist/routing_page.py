@@ -16,9 +16,9 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.rules.routing import choose_route
 from mulin.core.groups.models import Group
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Kind, Place
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_action
 from mulin.project.checklist.pages import (
     PreviewedForm,

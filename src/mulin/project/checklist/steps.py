@@ -16,8 +16,8 @@ from mulin.core.access.models import RoleGrant
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import GroupKind
 from mulin.core.groups.queries import list_responsible_units
+from mulin.core.i18n.language import format_short_date
 from mulin.core.jobs.models import Job, State
-from mulin.core.language import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import list_communities

@@ -19,9 +19,9 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.queries import list_communities
 from mulin.core.refusals import Refusal
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, serve_action
 from mulin.project.checklist.pages import (
     PreviewedForm,

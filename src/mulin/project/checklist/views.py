@@ -16,7 +16,7 @@ from mulin.core.access.actions import grant_role
 from mulin.core.access.forms import IdempotentForm
 from mulin.core.access.models import Login
 from mulin.core.jobs.models import Job, State
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_action
 from mulin.project.backup import status
 from mulin.project.backup.refusals import Unusable

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from mulin.apps.care.models import Helper
-from mulin.apps.culture.actions import dates, places, planning, rolls, signing
+from mulin.apps.culture.actions import attendance, dates, lottery, planning, sign_ups
 from mulin.apps.culture.actions.planning import ActivityDescription, OccasionPlan, PlaceSettings
 from mulin.apps.culture.models import Activity, SignUp
 from mulin.apps.culture.rules.money import KINDS
@@ -23,7 +23,7 @@ from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 from mulin.project.demo import stories
 from mulin.project.demo.schedule import YEAR, get_demo_date
-from mulin.project.demo.telling import DemoContext
+from mulin.project.demo.story_player import DemoContext
 
 Timeline = Iterator[datetime]
 HOME, READING_ROOM, PARK = "GH", "桂花图书室", "桂花小游园"
@@ -104,7 +104,7 @@ class ActivitySeeder:
         self.turn += many
         with suppress(Refusal):
             if some:
-                signing.sign_up_helpers(order=order, people=some, **self.build_action_kwargs(row, now))
+                sign_ups.sign_up_helpers(order=order, people=some, **self.build_action_kwargs(row, now))
             return some
         return []
 
@@ -125,23 +125,23 @@ class ActivitySeeder:
         window = PlaceSettings(seats + 2, 2, self.get_demo_datetime(day + 7, 17), "活到老学到老")
         row = self.announce_activity("course", words, when, now, leader=teacher, seats=window)
         yield (now := self.get_demo_datetime(day + 2, 10))
-        signing.sign_up_parties(
+        sign_ups.sign_up_parties(
             parties=[[one] for one in self.filter_current_residents(wanting) if one != teacher],
             **self.build_action_kwargs(row, now),
         )
         tea = {1: self.assign_helpers(row, 1, 1, now)} if day + 10 < YEAR else {}
         yield (now := self.get_demo_datetime(day + 7, 17))
-        places.advance_due_lotteries(now=now)
+        lottery.advance_due_lotteries(now=now)
         yield (now := self.get_demo_datetime(day + 8, 8))
-        places.advance_due_lotteries(now=now)  # most nights of the demo only seal the day
+        lottery.advance_due_lotteries(now=now)  # most nights of the demo only seal the day
         if row.sign_ups.filter(rank__isnull=False).exists():
-            places.record_draw_posted(**self.build_action_kwargs(row, now))
+            lottery.record_draw_posted(**self.build_action_kwargs(row, now))
         for order, one in enumerate(days, 1):
             yield (now := self.get_demo_datetime(one + 1, 9))  # so yesterday's roll is still to be typed
             listed = list(row.sign_ups.filter(state=SignUp.State.IN, occasion=None).order_by("pk"))
             away = [who for who in listed if self.chance.random() < 0.12]
             came = [*(who for who in listed if who not in away), *tea.get(order, ())]
-            rolls.record_attendance(
+            attendance.record_attendance(
                 order=order, came=came, excused=away[:1], signed=True, **self.build_action_kwargs(row, now)
             )
 
@@ -153,16 +153,16 @@ class ActivitySeeder:
         spot = room.name if room else self.place.name
         when = [self.build_session(first + 7 * week, hour, hour + 1.5, spot) for week in range(4)]
         row = self.announce_activity("course", words, when, now, seats=PlaceSettings(16))
-        signing.sign_up_parties(
+        sign_ups.sign_up_parties(
             parties=[[one] for one in self.filter_current_residents(self.old[: 6 + ahead])],
             **self.build_action_kwargs(row, now),
         )
         if not Person.with_guests.filter(guest=True).exists():  # somebody's sister from the next town
-            signing.sign_up_party(party=[GUEST], **self.build_action_kwargs(row, now))
+            sign_ups.sign_up_party(party=[GUEST], **self.build_action_kwargs(row, now))
         yield (now := self.get_demo_datetime(first, hour + 2))
-        places.advance_due_lotteries(now=now)  # most nights of the demo only seal the day
+        lottery.advance_due_lotteries(now=now)  # most nights of the demo only seal the day
         came = list(row.sign_ups.filter(state=SignUp.State.IN).order_by("pk"))[1:]
-        rolls.record_attendance(order=1, came=came, signed=True, **self.build_action_kwargs(row, now))
+        attendance.record_attendance(order=1, came=came, signed=True, **self.build_action_kwargs(row, now))
 
     def telephone(self) -> Timeline:
         """Seed three terms of an oversubscribed smartphone course.
@@ -212,13 +212,13 @@ class ActivitySeeder:
         self.record_activity_money(row, lines, now, planned=True)
         helping = self.assign_helpers(row, 1, 4, now)
         yield (now := self.get_demo_datetime(120, 14))
-        rolls.record_attendance(
+        attendance.record_attendance(
             order=1,
             came=[*helping, *self.filter_current_residents(self.old[:9])],
             guests=31,
             **self.build_action_kwargs(row, now),
         )
-        rolls.confirm_helper_shifts(
+        attendance.confirm_helper_shifts(
             order=1, **self.build_action_kwargs(row, now) | {"by": self.stage.cast.get_worker(HOME, 1)}
         )
         self.record_activity_money(row, lines, now, planned=False)
@@ -262,11 +262,11 @@ class ActivitySeeder:
         with write_to_register(by=self.worker, now=now):
             for row in (row for day, _wanted, row in items if day == 0):
                 guests = self.chance.randint(18, 70)
-                rolls.record_attendance(
+                attendance.record_attendance(
                     order=1, came=helping.get(row.pk, ()), guests=guests, **self.build_action_kwargs(row, now)
                 )
                 if helping.get(row.pk):
-                    rolls.confirm_helper_shifts(
+                    attendance.confirm_helper_shifts(
                         order=1, **self.build_action_kwargs(row, now) | {"by": self.stage.cast.get_worker(HOME, 1)}
                     )
             self.record_activity_money(whole, plan["money"], now, planned=False)

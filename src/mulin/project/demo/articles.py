@@ -9,12 +9,12 @@ from datetime import date, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
-from mulin.apps.press.actions import photos, reviewing, writing
+from mulin.apps.press.actions import article_review, articles, photos
+from mulin.apps.press.actions.articles import ArticleContent
 from mulin.apps.press.actions.photos import PhotoDetails
-from mulin.apps.press.actions.writing import ArticleContent
 from mulin.apps.press.models import Article, Photo
-from mulin.apps.press.queries import reading
-from mulin.apps.press.rules import notation
+from mulin.apps.press.queries import article_display
+from mulin.apps.press.rules import article_markup
 from mulin.core.gate import Viewer
 from mulin.core.people.actions.consents import withdraw_consent
 from mulin.core.people.models import Person, Purpose
@@ -22,7 +22,7 @@ from mulin.core.records.days import start_of_day
 from mulin.project.demo import stories
 from mulin.project.demo.pictures import get_demo_photo
 from mulin.project.demo.schedule import get_demo_date
-from mulin.project.demo.telling import DemoContext, get_story_number
+from mulin.project.demo.story_player import DemoContext, get_story_number
 
 FOLDER = Path(__file__).with_suffix("")
 WEEKDAYS = "一二三四五六日"
@@ -88,10 +88,10 @@ class ArticleSeeder:
             if until
             else None
         )
-        known = reading.build_markup_vocabulary(self.place.path)
+        known = article_display.build_markup_vocabulary(self.place.path)
         names = {name: raw.get(name, "") for name in ("title", "title_en", "deck", "section")}
         return ArticleContent(
-            blocks=notation.parse_article_markup(fill_placeholders(raw["text"], self.day), known),
+            blocks=article_markup.parse_article_markup(fill_placeholders(raw["text"], self.day), known),
             kind=raw.get("kind", "story"),
             byline=raw.get("byline", self.writer.name if raw.get("kind") != "notice" else ""),
             until=last,
@@ -120,9 +120,9 @@ class ArticleSeeder:
         yield now
         right, wrong = self.raw.get("before", ("", ""))
         first = self.said(text=self.raw["text"].replace(right, wrong)) if right else self.said()
-        article = writing.create_article(said=first, place=self.place, by=self.writer, now=now)
+        article = articles.create_article(said=first, place=self.place, by=self.writer, now=now)
         self._add_photos(article, now)
-        reviewing.submit_article_for_review(uuid=article.uuid, by=self.writer, now=now)
+        article_review.submit_article_for_review(uuid=article.uuid, by=self.writer, now=now)
         self.stage.done += 2
         if step == "review":
             return
@@ -130,9 +130,9 @@ class ArticleSeeder:
         yield now
         self.stage.done += 1
         if step == "draft":
-            reviewing.return_article_to_writer(uuid=article.uuid, note=self.raw["note"], by=self.reader, now=now)
+            article_review.return_article_to_writer(uuid=article.uuid, note=self.raw["note"], by=self.reader, now=now)
             return
-        reviewing.approve_article(uuid=article.uuid, by=self.reader, now=now, on=now + NEXT_WEEK if step else None)
+        article_review.approve_article(uuid=article.uuid, by=self.reader, now=now, on=now + NEXT_WEEK if step else None)
         yield from self._seed_later_changes(article, self.reader, now + LATER)
 
     def _seed_later_changes(self, article: Article, by: Viewer, now: datetime) -> Iterator[datetime]:
@@ -140,13 +140,15 @@ class ArticleSeeder:
         raw = self.raw
         if "correction" in raw:
             yield now
-            writing.correct_article(
+            articles.correct_article(
                 uuid=article.uuid, said=self.said(), correction=raw["correction"], based_on=1, by=by, now=now
             )
-            reviewing.confirm_published_article(uuid=article.uuid, by=self.stage.cast.get_office_member(2), now=now)
+            article_review.confirm_published_article(
+                uuid=article.uuid, by=self.stage.cast.get_office_member(2), now=now
+            )
         if "withdraw" in raw:
             yield now
-            reviewing.withdraw_article(uuid=article.uuid, why=raw["withdraw"], by=by, now=now)
+            article_review.withdraw_article(uuid=article.uuid, why=raw["withdraw"], by=by, now=now)
         if "regret" in raw and self.person:
             now += timedelta(days=raw["regret"])
             yield now

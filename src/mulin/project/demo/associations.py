@@ -9,13 +9,13 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from mulin.apps.culture.actions import associations, lessons, planning, rolls
+from mulin.apps.culture.actions import associations, attendance, lessons, planning
 from mulin.apps.culture.actions.associations import AssociationProfile
 from mulin.apps.culture.models import Activity, Association
 from mulin.apps.culture.queries import associations as queries
-from mulin.apps.culture.rules import filing
-from mulin.apps.press.actions import praising, reviewing
-from mulin.apps.press.actions.writing import ArticleContent
+from mulin.apps.culture.rules import associations as associations_rules
+from mulin.apps.press.actions import article_review, praise
+from mulin.apps.press.actions.articles import ArticleContent
 from mulin.apps.press.rules.blocks import Paragraph
 from mulin.apps.voice.actions import intake
 from mulin.core.gate import SYSTEM
@@ -25,11 +25,11 @@ from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.writing import write_to_register
 from mulin.project.demo import stories
 from mulin.project.demo.schedule import YEAR, get_demo_date
-from mulin.project.demo.telling import DemoContext
+from mulin.project.demo.story_player import DemoContext
 
 Timeline = Iterator[datetime]
 REGISTERED, DORMANT, CHOIR = "百果助老协会", "采茶戏班", "桂花合唱团"
-CREDIT_CODE = "51000000MJ0000001" + filing.compute_credit_check_character(
+CREDIT_CODE = "51000000MJ0000001" + associations_rules.compute_credit_check_character(
     "51000000MJ0000001"
 )  # of a region that does not exist
 UNFILED_MEMBER_COUNTS = {"流浪猫绝育小组": 6, "河畔儿童议事会": 11}  # and how many have joined
@@ -88,8 +88,8 @@ def _create_associations(stage: DemoContext, communities: set[str], now: datetim
                 by=stage.cast.get_worker(code, 0) if code else office,
                 now=now,
             )
-            step = filing.REGISTERED if name == REGISTERED else filing.FILED
-            terms = filing.DEFAULT_REQUIREMENTS[step]
+            step = associations_rules.REGISTERED if name == REGISTERED else associations_rules.FILED
+            terms = associations_rules.DEFAULT_REQUIREMENTS[step]
             if name not in UNFILED_MEMBER_COUNTS and len(members) >= terms.members:
                 associations.record_association_filing(
                     number=row.number, step=step, papers=terms.papers, fen=terms.fen, code=CREDIT_CODE,
@@ -115,7 +115,7 @@ def _seed_association_events(stage: DemoContext) -> Timeline:
     sums += [(row.thread, money.MoneyLineInput("goods", fen, day, False, what)) for row, what, fen in spending]
     money.record_money_for_threads(sums, by=office, now=now)
     yield (now := start_of_day(get_demo_date(stage.today, 280)) + TEN_AM)
-    if DORMANT in rows and rows[DORMANT].state == filing.FILED:
+    if DORMANT in rows and rows[DORMANT].state == associations_rules.FILED:
         why = "拉琴的师傅去外地带孙子了，开春再排。"
         associations.suspend_or_close_association(
             number=rows[DORMANT].number, why=why, for_good=False, by=office, now=now
@@ -125,7 +125,10 @@ def _seed_association_events(stage: DemoContext) -> Timeline:
         for row, _what, _fen in spending:
             associations.post_annual_account(number=row.number, year=to_local_date(now).year, by=office, now=now)
     for name in UNFILED_MEMBER_COUNTS.keys() & rows.keys():
-        if queries.list_current_memberships(rows[name]).count() >= filing.DEFAULT_REQUIREMENTS[filing.FILED].members:
+        if (
+            queries.list_current_memberships(rows[name]).count()
+            >= associations_rules.DEFAULT_REQUIREMENTS[associations_rules.FILED].members
+        ):
             associations.request_association_filing(
                 number=rows[name].number, by=stage.cast.get_worker("HB", 0), now=now
             )
@@ -149,7 +152,7 @@ def _seed_choir_rehearsals(stage: DemoContext) -> Timeline:
     for order, morning in enumerate(mornings[:8], 1):
         yield (now := morning + timedelta(hours=2))
         came = [one for one in singers if chance.random() < 0.8]
-        rolls.record_attendance(number=made.number, order=order, came=came, by=worker, now=now)
+        attendance.record_attendance(number=made.number, order=order, came=came, by=worker, now=now)
     stage.done += 9
 
 
@@ -188,10 +191,10 @@ def _seed_praise_article(stage: DemoContext, raw: dict[str, Any]) -> Timeline:
     )  # fmt: skip
     number = slip.voice.thread.number
     said = ArticleContent(raw["title"], (Paragraph(raw["text"].format(name=person.name)),), section=raw["section"])
-    article = praising.create_praise_article(voice=number, person=person, said=said, by=worker, now=now)
-    praising.record_praise_consent(uuid=article.uuid, by=worker, now=now)
-    reviewing.submit_article_for_review(uuid=article.uuid, by=worker, now=now)
-    reviewing.approve_article(uuid=article.uuid, by=stage.cast.viewers[f"{code.lower()}-secretary"], now=now)
+    article = praise.create_praise_article(voice=number, person=person, said=said, by=worker, now=now)
+    praise.record_praise_consent(uuid=article.uuid, by=worker, now=now)
+    article_review.submit_article_for_review(uuid=article.uuid, by=worker, now=now)
+    article_review.approve_article(uuid=article.uuid, by=stage.cast.viewers[f"{code.lower()}-secretary"], now=now)
     intake.answer_voice_directly(number=number, text="问过本人，登在好人好事里了。", by=worker, now=now)
     stage.done += 6
 

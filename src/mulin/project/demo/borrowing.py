@@ -10,13 +10,13 @@ from pathlib import Path
 from typing import Any
 
 from mulin.apps.nearby.actions import facilities
-from mulin.apps.sharing.actions import boxes, cataloguing, reserving, setup, waiting
+from mulin.apps.sharing.actions import boxes, cataloguing, reservations, stations, waiting_list
 from mulin.apps.sharing.actions.cataloguing import ItemDetails, NewCopy
-from mulin.apps.sharing.actions.reserving import RequestedPeriod
+from mulin.apps.sharing.actions.reservations import RequestedPeriod
 from mulin.apps.sharing.models import Copy, Item, ItemKind, Loan, Station
 from mulin.apps.sharing.personal_data import DAYS
-from mulin.apps.sharing.rules.terms import select_lending_terms
-from mulin.apps.timebank.actions import offering
+from mulin.apps.sharing.rules.lending_terms import select_lending_terms
+from mulin.apps.timebank.actions import skills
 from mulin.core.access.actions.cards import get_or_create_resident_login, issue_neighbour_card
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.actions import appoint_to_office, create_group
@@ -28,7 +28,7 @@ from mulin.core.places.queries import get_community_path
 from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 from mulin.project.demo.names import MEN, NameGenerator
 from mulin.project.demo.schedule import get_demo_date
-from mulin.project.demo.telling import DemoContext
+from mulin.project.demo.story_player import DemoContext
 
 DATA = Path(__file__).with_suffix(".toml")
 KEEPERS, KEEPER_PIN = "ZW:readers", "583920"
@@ -38,7 +38,7 @@ DAY = timedelta(days=1)
 
 def _build_open_loan(copy: Copy, person: Person, at: datetime, due: date) -> Loan:
     """Build an unsaved open loan for bulk insertion; five hundred single actions would be too slow."""
-    loan = waiting.build_loan_request(copy.item, person, copy.station, at)
+    loan = waiting_list.build_loan_request(copy.item, person, copy.station, at)
     loan.state, loan.copy, loan.out_at, loan.due_on = Loan.State.OUT, copy, at, due
     return loan
 
@@ -81,7 +81,7 @@ class LendingSeeder:
                 facilities.add_facility(said=said, by=by, now=now)
             group = self._create_keeper_team(now) if code == "ZW" else self.stage.cast.groups[f"{code}:committee"]
             facility = Facility.objects.get(name=name)
-            self.stations[code] = setup.open_lending_station(facility=facility, group=group, by=by, now=now)
+            self.stations[code] = stations.open_lending_station(facility=facility, group=group, by=by, now=now)
 
     def _create_keeper_team(self, now: datetime) -> Group:
         """Create the team that runs the 竹湾 reading room, led by a retired resident with a login."""
@@ -161,7 +161,9 @@ class LendingSeeder:
         village = next(one for one in books[OUT:] if one.station == self.stations["ZW"])
         for copy, person, to_door in ((books[0], hers, False), (village, self.pick_adult("ZW"), True)):
             by = self.get_station_worker(copy.station)
-            waiting.request_book(item=copy.item, person=person, station=copy.station, to_door=to_door, by=by, now=now)
+            waiting_list.request_book(
+                item=copy.item, person=person, station=copy.station, to_door=to_door, by=by, now=now
+            )
 
     def seed_reservations(self, now: datetime) -> None:
         """Seed two approved reservations between town and village, and two competing for a tricycle."""
@@ -189,11 +191,11 @@ class LendingSeeder:
         ):
             item = Item.objects.get(title=title)
             how: dict[str, Any] = {"by": self.get_station_worker(item.station), "now": now}
-            rows = reserving.reserve_item(
+            rows = reservations.reserve_item(
                 item=item, person=self.pick_adult(code), wish=wish, group=group, words=words, **how
             )
             if agreed:
-                reserving.approve_reservation(loan=rows[0], **how)
+                reservations.approve_reservation(loan=rows[0], **how)
 
     def seed_current_state(self, copies: list[Copy], new: list[NewCopy], now: datetime) -> None:
         """Seed new books, loans, reservations, a book box and skill offers as of the demo's last morning."""
@@ -209,7 +211,7 @@ class LendingSeeder:
         for code, service, words in self.data["skills"]:
             person = self.pick_adult(code)
             called = f"老{person.name[0]}"
-            offering.publish_skill(
+            skills.publish_skill(
                 person=person, called=called, service=service, words=words, agreed=True, by=SYSTEM, now=now
             )
         self.stage.done += OUT + len(self.data["skills"]) + 10

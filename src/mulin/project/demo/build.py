@@ -19,26 +19,26 @@ from mulin.core.places.models import Place
 from mulin.core.records import checks, idempotency
 from mulin.core.records.days import start_of_day
 from mulin.core.records.models import Once
-from mulin.project.collecting import reduce_garbage_collection as seldom_collecting
 from mulin.project.demo import (
     articles,
-    cast,
     diaries,
     grids,
     layout,
     neighbourhood,
-    particulars,
     people,
-    routine,
+    personal_details,
+    routine_repairs,
     sheets,
+    staff,
     stories,
     units,
-    ways,
+    walking_network,
     year,
 )
-from mulin.project.demo.chance import use_seeded_urandom
-from mulin.project.demo.telling import DemoContext
-from mulin.project.ready import preload_slow_libraries
+from mulin.project.demo.seeded_random import use_seeded_urandom
+from mulin.project.demo.story_player import DemoContext
+from mulin.project.django_setup import preload_slow_libraries
+from mulin.project.gc_tuning import reduce_garbage_collection as seldom_collecting
 
 BUILT_KEY = "demo:built"
 SEED, RESIDENTS = 1, 5000
@@ -107,7 +107,7 @@ def _ignore_progress(_what: str, _hundredths: int) -> None:
 
 def list_selected_stories(options: DemoOptions) -> list[stories.Story]:
     """Return the stories to seed, limited to the communities chosen in the options."""
-    both = (*stories.load_stories(), *year.load_running_stories(), *routine.load_routine_stories())
+    both = (*stories.load_stories(), *year.load_running_stories(), *routine_repairs.load_routine_stories())
     chosen = options.communities
     return [story for story in both if chosen is None or story.first.community in chosen]
 
@@ -136,7 +136,7 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
         progress("地方和居民 · places and people", 1)
         town = layout.generate_town_layout(options.seed)
         ground = neighbourhood.create_demo_places(town)
-        ways.seed_network_and_facilities(ground, now=start)
+        walking_network.seed_network_and_facilities(ground, now=start)
         households = people.generate_households(
             town,
             list(stories.list_named_voices(chosen)),
@@ -148,7 +148,7 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
         known = people.create_demo_residents(ground, households, now=start)
         progress("单位和登录 · units and logins", 8)
         groups = units.create_demo_units(ground, start)
-        stage = DemoContext(ground, known, cast.create_demo_staff(ground, groups, now=start), options.today)
+        stage = DemoContext(ground, known, staff.create_demo_staff(ground, groups, now=start), options.today)
         stage.done += 2 * len(stage.cast.viewers)
         stage.done += units.seed_category_routes(ground, groups, by=stage.cast.get_office_member(0), now=start)
         length = timedelta(days=366)
@@ -159,7 +159,7 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
         year.seed_demo_year(stage, chosen, progress=nightly)
         built = DemoInfo(options.today, options.seed, sum(len(home) for home in households), stage.done)
         now = start_of_day(options.today) + year.MORNING
-        particulars.seed_resident_details(stage, seed=options.seed, now=now)
+        personal_details.seed_resident_details(stage, seed=options.seed, now=now)
         grids.add_grids_and_lists(stage, now)
         sheets.seed_form_templates(stage, now)
         idempotency.claim_form_token(BUILT_KEY, now=now)

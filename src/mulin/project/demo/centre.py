@@ -16,7 +16,7 @@ from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.actions import SignInLine
 from mulin.core.meetings.rules import ChannelCount
 from mulin.core.records.days import start_of_day, to_local_date
-from mulin.project.demo.gathering import (
+from mulin.project.demo.meeting_seeder import (
     NEXT_MORNING,
     NOTICE_LOCATION,
     MeetingSeeder,
@@ -24,7 +24,7 @@ from mulin.project.demo.gathering import (
     sample_adult_residents,
 )
 from mulin.project.demo.schedule import get_demo_date
-from mulin.project.demo.telling import DemoContext, get_story_number
+from mulin.project.demo.story_player import DemoContext, get_story_number
 from mulin.project.demo.units import OFFICE
 
 STORY, XZ = "stamp-journey", "XZ"

@@ -9,17 +9,17 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from mulin.apps.nearby.actions import coming, errands, facilities, marks, reports, siting
+from mulin.apps.nearby.actions import errands, error_reports, facilities, home_services, map_corrections, siting
 from mulin.apps.nearby.actions.facilities import FacilityDetails
-from mulin.apps.nearby.rules.rooms import FIRST, MAY, ROOMS, WANTED, RoomPlanQuestion
+from mulin.apps.nearby.rules.room_plans import FIRST, MAY, ROOMS, WANTED, RoomPlanQuestion
 from mulin.apps.nearby.rules.siting import SitingQuestion
 from mulin.core.gate import ANONYMOUS
 from mulin.core.places.models import Facility
 from mulin.core.records.days import start_of_day, to_local_date
 from mulin.project.demo.layout import compute_latitude_e7, compute_longitude_e7, interpolate_point
 from mulin.project.demo.schedule import get_demo_date
-from mulin.project.demo.streets import list_north_gates
-from mulin.project.demo.telling import DemoContext
+from mulin.project.demo.story_player import DemoContext
+from mulin.project.demo.street_layout import list_north_gates
 
 DATA = Path(__file__).with_suffix(".toml")
 FIRST_WEEK, ASKED, NIGHT = 5, 352, "每天 5:30-22:00"
@@ -71,7 +71,7 @@ class FacilitySchedule:
         by, path = self.stage.cast.get_worker(code, 0), self.stage.ground.communities[code].path
         for name, spot in list_north_gates(self.town.get_community_layout(code)):
             gate = partial(
-                marks.add_map_correction,
+                map_corrections.add_map_correction,
                 kind="gate",
                 points=[(compute_longitude_e7(spot), compute_latitude_e7(spot))],
                 place_path=path,
@@ -145,18 +145,18 @@ class FacilitySchedule:
 
     def _report_facility_problem(self, raw: dict[str, Any], now: datetime) -> None:
         words = raw.get("words", "")
-        reports.report_facility_error(
+        error_reports.report_facility_error(
             facility=self._get_facility(raw), what=raw["what"], words=words, by=ANONYMOUS, now=now
         )
 
     def _check_reported_problem(self, raw: dict[str, Any], now: datetime) -> None:
-        reports.record_facility_check(
+        error_reports.record_facility_check(
             facility=self._get_facility(raw), right=raw["right"], by=self._get_worker(raw), now=now
         )
 
 
 def _add_home_service(raw: dict[str, Any], now: datetime, **where: Any) -> None:
-    coming.add_home_service(source="打电话问过", now=now, **where, **raw)
+    home_services.add_home_service(source="打电话问过", now=now, **where, **raw)
 
 
 def seed_facility_events(stage: DemoContext, communities: set[str]) -> Iterator[datetime]:

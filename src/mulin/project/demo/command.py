@@ -8,7 +8,7 @@ import sys
 import time
 from typing import TYPE_CHECKING, Any
 
-from mulin.project.ready import prepare
+from mulin.project.django_setup import prepare
 
 if TYPE_CHECKING:
     from mulin.project.demo.build import DemoInfo
@@ -39,7 +39,7 @@ def run_demo_command(args: argparse.Namespace) -> int:
     # Imported here because Django can only be set up after MULIN_MODE is set.
     from django.db import connection, connections  # noqa: PLC0415
 
-    from mulin.project.demo import build, papers  # noqa: PLC0415
+    from mulin.project.demo import build, newspaper_issues  # noqa: PLC0415
 
     built = build.find_installed_demo()
     why = _describe_database_problem(built, fresh=args.fresh, sqlite=connection.vendor == "sqlite")
@@ -54,12 +54,12 @@ def run_demo_command(args: argparse.Namespace) -> int:
         except build.DemoIsWrong as wrong:
             return _print_error(f"演示没有通过核对。 The demo does not verify.\n{wrong}")
     if args.newspapers:
-        _print_line(papers.print_year_of_issues(f"http://127.0.0.1:{args.port}"))
+        _print_line(newspaper_issues.print_year_of_issues(f"http://127.0.0.1:{args.port}"))
     if not args.no_serve:
         from mulin.project.demo import serving  # noqa: PLC0415
 
         port = serving.find_free_port(args.port)
-        papers.enqueue_latest_issue(port)
+        newspaper_issues.enqueue_latest_issue(port)
         connections.close_all()
         _print_line(format_welcome_message(port))
         serving.serve_demo(port)
@@ -70,7 +70,7 @@ def run_demo_command(args: argparse.Namespace) -> int:
 def _describe_database_problem(built: DemoInfo | None, *, fresh: bool, sqlite: bool) -> str:
     """Return why the demo cannot use this database, or an empty string if it can."""
     from mulin.project.demo import build  # noqa: PLC0415
-    from mulin.project.serving.obstacles import check_unknown_migrations  # noqa: PLC0415
+    from mulin.project.serving.preflight import check_unknown_migrations  # noqa: PLC0415
 
     if built is None:
         if build.is_database_empty():
@@ -94,7 +94,7 @@ def _print_error(why: str) -> int:
 def _migrate_old_demo() -> None:
     from django.core.management import call_command  # noqa: PLC0415
 
-    from mulin.project.serving.obstacles import count_pending_migrations  # noqa: PLC0415
+    from mulin.project.serving.preflight import count_pending_migrations  # noqa: PLC0415
 
     if count_pending_migrations():
         _print_line("演示是旧版本建的，正在升级。 Upgrading the demo of an earlier version.")
@@ -149,7 +149,7 @@ def _describe_existing_demo(built: DemoInfo, args: argparse.Namespace) -> str:
 
 def format_welcome_message(port: int) -> str:
     """Return the terminal message with the demo's addresses and the sign-in details of each role."""
-    from mulin.project.demo.cast import PASSWORD  # noqa: PLC0415
+    from mulin.project.demo.staff import PASSWORD  # noqa: PLC0415
 
     home = f"http://127.0.0.1:{port}"
     return f"""

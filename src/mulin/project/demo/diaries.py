@@ -13,13 +13,13 @@ from mulin.apps.diary.actions import entries as diary
 from mulin.apps.diary.actions.entries import DiaryInput, Resolution
 from mulin.apps.diary.models import DiaryEntry, Way
 from mulin.apps.diary.queries.entries import list_residents_at_entry
-from mulin.apps.voice.actions import answering, intake, matters
+from mulin.apps.voice.actions import intake, matters, unit_actions
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.records.days import ZONE
 from mulin.project.demo import stories
 from mulin.project.demo.schedule import get_demo_date
-from mulin.project.demo.telling import DemoContext, build_story_form_token
+from mulin.project.demo.story_player import DemoContext, build_story_form_token
 
 WRITERS = ("GH", "YX")
 FOLDER = Path(__file__).parent / "everyday"
@@ -156,6 +156,6 @@ class DiarySeeder:
         by = self.stage.cast.get_unit_responder(company, 0)
 
         def accept(then: datetime) -> None:
-            answering.accept_matter(number=number, by=by, now=then, text="收到，先派人去看。")
+            unit_actions.accept_matter(number=number, by=by, now=then, text="收到，先派人去看。")
 
         self._schedule_action(now + timedelta(minutes=50), accept)

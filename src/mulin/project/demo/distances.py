@@ -11,19 +11,19 @@ from collections.abc import Iterator
 from datetime import datetime, timedelta
 
 from mulin import canon
-from mulin.apps.surveys.actions import running, sampling, yearly
+from mulin.apps.surveys.actions import lifecycle, sampling, yearly
 from mulin.apps.surveys.models import Invitation, Survey, SurveyAnswer
 from mulin.apps.surveys.rules.questions import list_age_groups
 from mulin.apps.surveys.rules.yearly import OUTCOMES
-from mulin.core import measuring
+from mulin.core.indicators import compute
 from mulin.core.people.models import Household
 from mulin.core.places import actions as places
 from mulin.core.places.models import Estate, Kind, Place
 from mulin.core.places.queries import get_community_path
 from mulin.core.records.days import start_of_day
-from mulin.core.records.definitions import shift_month
+from mulin.core.records.indicator_definitions import shift_month
 from mulin.project.demo.schedule import get_demo_date
-from mulin.project.demo.telling import DemoContext
+from mulin.project.demo.story_player import DemoContext
 
 Door = SurveyAnswer.Door
 BETTER, SAME = "GH", "YX"
@@ -86,11 +86,11 @@ def seed_yearly_surveys(stage: DemoContext) -> Iterator[datetime]:
         )
         yield (now := now + timedelta(days=1))
         sampling.draw_survey_sample(number=number, by=by, now=now)
-        running.open_survey(number=number, by=by, now=now)
+        lifecycle.open_survey(number=number, by=by, now=now)
         yield (end := now + timedelta(days=22))
         _bulk_create_answers(stage, survey, turn, now)
-        running.close_survey(number=number, by=by, now=end)
-        running.publish_survey_results(number=number, by=by, now=end)
+        lifecycle.close_survey(number=number, by=by, now=end)
+        lifecycle.publish_survey_results(number=number, by=by, now=end)
         stage.done += 7
 
 
@@ -106,6 +106,6 @@ def seed_monthly_indicators(stage: DemoContext) -> Iterator[datetime]:
     while month <= stage.today:
         yield (now := start_of_day(month) + timedelta(minutes=30))
         # Called directly, because no job worker runs while the demo is built.
-        measuring.store_monthly_indicators(now=now)
+        compute.store_monthly_indicators(now=now)
         stage.done += 1
         month = shift_month(month, 1)

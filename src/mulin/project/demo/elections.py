@@ -7,10 +7,10 @@ from collections.abc import Iterator, Sequence
 from datetime import datetime, timedelta
 from typing import Any
 
-from mulin.apps.election.actions import boxes, candidates, counting, opening, results, voters
+from mulin.apps.election.actions import ballot_boxes, candidates, counting, results, scheduling, voters
 from mulin.apps.election.models import Election, Seat
-from mulin.apps.election.queries import register
-from mulin.apps.election.queries.file import load_election_file
+from mulin.apps.election.queries import voter_register
+from mulin.apps.election.queries.election_file import load_election_file
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.queries.electorate import list_adult_residents
 from mulin.core.people.models import Person
@@ -18,8 +18,8 @@ from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.writing import write_to_register
 from mulin.engines import tally
 from mulin.project.demo import names
-from mulin.project.demo.gathering import NOTICE_LOCATION, MeetingSeeder
-from mulin.project.demo.telling import DemoContext
+from mulin.project.demo.meeting_seeder import NOTICE_LOCATION, MeetingSeeder
+from mulin.project.demo.story_player import DemoContext
 
 VILLAGE, COMMUNITY = "ZW", "GH"
 SPARE_BALLOTS = 10  # ballots, all at the first station
@@ -106,14 +106,14 @@ def _seed_election_day(
     keepers = [one.name for one in crew]
     yield (now := row.starts_at - timedelta(minutes=30))
     for box in (1, 2, 3, 4):
-        boxes.record_box_custody(
+        ballot_boxes.record_box_custody(
             box=box, seal=f"ZW-0{box}", keepers="、".join(keepers[box * 3 - 3 : box * 3]), now=now, **how
         )
     yield (now := row.starts_at + timedelta(hours=7))
-    boxes.record_box_custody(box=4, seal="ZW-04", keepers="、".join(keepers[:3]), now=now, **how)
+    ballot_boxes.record_box_custody(box=4, seal="ZW-04", keepers="、".join(keepers[:3]), now=now, **how)
     file = load_election_file(row)
-    stations = register.StationAssigner(file)
-    served = [stations.find_voter_box(one.holder or one) for one in register.list_voters_by_door(file)]
+    stations = voter_register.StationAssigner(file)
+    served = [stations.find_voter_box(one.holder or one) for one in voter_register.list_voters_by_door(file)]
     returned = 0
     for order, station in file.boxes.items():
         voting = served.count(station)
@@ -124,9 +124,9 @@ def _seed_election_day(
             "left": voting - issued + (SPARE_BALLOTS - 1) * first,
             "returned": issued - first,
         }
-        boxes.record_box_opened(box=order, seal=f"ZW-0{order}", now=now, **figures, **how)
+        ballot_boxes.record_box_opened(box=order, seal=f"ZW-0{order}", now=now, **figures, **how)
         returned += figures["returned"]
-    boxes.begin_ballot_count(mixed=True, now=now, **how)
+    ballot_boxes.begin_ballot_count(mixed=True, now=now, **how)
     for four in (crew[:4], crew[4:8]):
         seats: dict[str, Any] = dict(zip(Seat.Role.values, four, strict=True))
         counting.create_counting_table(declared=True, now=now, **seats, **how)
@@ -150,7 +150,7 @@ def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
         return
     by, place = stage.cast.viewers[f"{VILLAGE.lower()}-secretary"], stage.ground.communities[VILLAGE]
     yield (now := starts_at - timedelta(days=31, hours=-2))
-    row = opening.open_election(
+    row = scheduling.open_election(
         group=stage.cast.groups[f"{VILLAGE}:committee"],
         code="villagers",
         starts_at=starts_at,
@@ -164,7 +164,7 @@ def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
 
     def hang(*kinds: str) -> None:
         for kind in kinds:
-            opening.post_election_notices(kind=kind, on=to_local_date(now), where="村务公开栏", now=now, **how)
+            scheduling.post_election_notices(kind=kind, on=to_local_date(now), where="村务公开栏", now=now, **how)
 
     hang("day")
     yield (now := now + timedelta(days=10))
@@ -179,10 +179,10 @@ def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
     yield (now := starts_at - timedelta(days=6))
     with write_to_register(by=by, now=now):
         _nominate_candidates(stage, row, people, VILLAGE_CANDIDATES, {**how, "now": now})
-    parts = [one for one, _title in register.list_community_subplaces(load_election_file(row))]
+    parts = [one for one, _title in voter_register.list_community_subplaces(load_election_file(row))]
     for name, served in (("文化礼堂投票站", []), ("晒场投票站", parts[-4:-2]), ("桥头投票站", parts[-2:])):
-        boxes.add_ballot_box(name=name, mobile=False, places=served, now=now, **how)
-    boxes.add_ballot_box(name="流动票箱", mobile=True, now=now, **how)
+        ballot_boxes.add_ballot_box(name=name, mobile=False, places=served, now=now, **how)
+    ballot_boxes.add_ballot_box(name="流动票箱", mobile=True, now=now, **how)
     line = dict(row.voters.values_list("person", "uuid"))
     for giver, holder in ((-1, 0), (-2, 0), (-3, 1)):
         voters.record_proxy(
@@ -191,7 +191,7 @@ def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
     for oldest in row.voters.order_by("person__birth_year", "pk")[:4]:
         voters.assign_mobile_box(voter=oldest.uuid, box=4, now=now, **how)
     hang("candidates", "proxies", "voting")
-    boxes.record_ballots_printed(printed=len(line) + SPARE_BALLOTS, now=now, **how)
+    ballot_boxes.record_ballots_printed(printed=len(line) + SPARE_BALLOTS, now=now, **how)
     stage.done += 24
     yield from _seed_election_day(stage, row, people[:12], how)
 
@@ -206,7 +206,7 @@ def seed_election_today(stage: DemoContext, now: datetime) -> None:
     if len(people) < FEWEST_DOORS:
         return
     by = stage.cast.viewers[f"{COMMUNITY.lower()}-secretary"]
-    row = opening.open_election(
+    row = scheduling.open_election(
         group=stage.cast.groups[f"{COMMUNITY}:committee"],
         code="representatives",
         starts_at=start_of_day(stage.today) + timedelta(hours=8),
@@ -220,7 +220,7 @@ def seed_election_today(stage: DemoContext, now: datetime) -> None:
     with write_to_register(by=by, now=now):
         _nominate_candidates(stage, row, people, COMMUNITY_CANDIDATES, how)
         for kind, days in (("day", 30), ("list", 21), ("candidates", 5), ("voting", 3)):
-            opening.post_election_notices(
+            scheduling.post_election_notices(
                 kind=kind, on=stage.today - timedelta(days=days), where=NOTICE_LOCATION, **how
             )
     if row.meeting:

@@ -19,8 +19,8 @@ from django.core.exceptions import MiddlewareNotUsed
 from django.http import HttpRequest, HttpResponse
 from django.utils.text import Truncator
 
-from mulin.core.exports import find_disclosure
-from mulin.core.language import is_english_active
+from mulin.core.exports.disclosure import find_disclosure
+from mulin.core.i18n.language import is_english_active
 
 HERE = Path(__file__).parent
 BILINGUAL = "/tour/"  # shows each text beside its English already

@@ -6,12 +6,12 @@ from collections.abc import Iterator
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
-from mulin.apps.voice.actions import answering, judging, matters, tickets
+from mulin.apps.voice.actions import evaluations, matters, tickets, unit_actions
 from mulin.apps.voice.actions.photos import Photo
 from mulin.core.records.days import end_of_day, start_of_day
-from mulin.project.demo.cast import CALLBACK
 from mulin.project.demo.pictures import get_demo_photo
-from mulin.project.demo.telling import DemoContext
+from mulin.project.demo.staff import CALLBACK
+from mulin.project.demo.story_player import DemoContext
 
 COMMUNITY, UNIT = "GH", "GH:property"
 HOUR, DAY = timedelta(hours=1), timedelta(days=1)
@@ -94,19 +94,21 @@ def _seed_ticket(stage: DemoContext, index: int, call: TicketSpec) -> Iterator[d
     matters.open_matter(number=number, category="shared", klass="ordinary", ask=unit, by=worker, now=now, **wording)  # type: ignore[arg-type]
     yield (now := now + 4 * HOUR)
     by, promised = stage.cast.get_unit_responder(unit, 0), day + timedelta(days=2 if call.result else call.days + 4)
-    answering.accept_matter(number=number, by=by, now=now)
-    matter = answering.make_commitment(number=number, what=call.promise, due=promised, by=by, now=now)
+    unit_actions.accept_matter(number=number, by=by, now=now)
+    matter = unit_actions.make_commitment(number=number, what=call.promise, due=promised, by=by, now=now)
     stage.done += 3
     if call.result:
         yield (now := now + DAY)
         proof = [Photo(get_demo_photo(call.title, "hotline"), call.title)]
         owed = matter.commitments.get().uuid
-        answering.deliver_commitment(number=number, commitment=owed, text=call.result, photos=proof, by=by, now=now)
+        unit_actions.deliver_commitment(number=number, commitment=owed, text=call.result, photos=proof, by=by, now=now)
         stage.done += 1
     if call.assessed:
         yield (now := now + DAY)
         ringer = stage.cast.viewers[CALLBACK]
-        judging.record_evaluation(voice=number, heard=True, solved=True, satisfied=5, how="phone", by=ringer, now=now)
+        evaluations.record_evaluation(
+            voice=number, heard=True, solved=True, satisfied=5, how="phone", by=ringer, now=now
+        )
         tickets.mark_ticket_replied(number=number, by=worker, now=now)
         stage.done += 2
 

@@ -7,11 +7,11 @@ from collections.abc import Iterator
 from datetime import datetime, timedelta
 from pathlib import Path
 
-from mulin.apps.press.actions import methods
-from mulin.apps.press.rules.methods import parse_method_card
+from mulin.apps.press.actions import working_methods
+from mulin.apps.press.rules.working_methods import parse_method_card
 from mulin.core.records.days import start_of_day
 from mulin.project.demo.schedule import get_demo_date
-from mulin.project.demo.telling import DemoContext
+from mulin.project.demo.story_player import DemoContext
 
 FILE = Path(__file__).with_suffix(".toml")
 AT = timedelta(minutes=640)
@@ -29,10 +29,12 @@ def seed_working_methods(stage: DemoContext) -> Iterator[datetime]:
         yield now
         by, place = stage.cast.viewers[f"{code.lower()}-secretary"], stage.ground.communities[code]
         if "from" in said:
-            number = methods.copy_method(number=numbers[said["from"]], place=place, by=by, now=now).thread.number
-            methods.update_method(number=number, card=card, based_on=1, by=by, now=now)
+            number = working_methods.copy_method(
+                number=numbers[said["from"]], place=place, by=by, now=now
+            ).thread.number
+            working_methods.update_method(number=number, card=card, based_on=1, by=by, now=now)
         else:
-            number = methods.create_method(card=card, place=place, by=by, now=now).thread.number
-        methods.publish_method(number=number, by=by, now=now)
+            number = working_methods.create_method(card=card, place=place, by=by, now=now).thread.number
+        working_methods.publish_method(number=number, by=by, now=now)
         numbers[said["key"]] = number
         stage.done += 2 + ("from" in said)

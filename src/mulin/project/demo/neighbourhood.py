@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 
 from mulin.core.places.actions import format_door_name
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.project.demo.layout import (
     PARTS_EN,
     Building,

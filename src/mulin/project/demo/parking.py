@@ -13,7 +13,7 @@ from uuid import UUID
 
 from mulin.apps.deliberation import actions as room
 from mulin.apps.deliberation.models import Duty, Opinion
-from mulin.apps.voice.actions import answering, judging
+from mulin.apps.voice.actions import evaluations, unit_actions
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.models import Commitment, Evaluation
 from mulin.core.meetings import actions as meetings
@@ -21,8 +21,7 @@ from mulin.core.meetings.rules import ChannelCount
 from mulin.core.records.days import start_of_day
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
-from mulin.project.demo.cast import CALLBACK
-from mulin.project.demo.gathering import (
+from mulin.project.demo.meeting_seeder import (
     NEXT_MORNING,
     NOTICE_LOCATION,
     MeetingSeeder,
@@ -31,8 +30,9 @@ from mulin.project.demo.gathering import (
 )
 from mulin.project.demo.pictures import get_demo_photo
 from mulin.project.demo.schedule import get_demo_date
+from mulin.project.demo.staff import CALLBACK
 from mulin.project.demo.stories import BadStory, Story
-from mulin.project.demo.telling import DemoContext, get_story_number
+from mulin.project.demo.story_player import DemoContext, get_story_number
 
 STORY, XZ = "estate-parking", "XZ"
 TALK, HEARING, FIRST, SECOND, POSTED, IN_FORCE, APPRAISAL = 109, 122, 130, 137, 138, 154, 177  # days of the year
@@ -297,7 +297,7 @@ def _seed_duty_deliveries(stage: DemoContext, matter: str) -> Iterator[datetime]
 
 
 def _deliver_duty(stage: DemoContext, matter: str, owed: DutySpec, now: datetime) -> None:
-    answering.deliver_commitment(
+    unit_actions.deliver_commitment(
         number=matter,
         commitment=Commitment.objects.get(matter__thread__number=matter, what=owed.what).uuid,
         text=owed.text,
@@ -362,7 +362,7 @@ def _seed_final_fix(stage: DemoContext, matter: str, voices: int) -> Iterator[da
     """Seed the office's new gate in the wall, and call-backs in which most residents rate it solved."""
     yield (now := _get_demo_datetime(stage, APPRAISAL + 11, 620))
     due = get_demo_date(stage.today, APPRAISAL + 11 + DUTY_AFTER_REOPENING.days)
-    answering.make_commitment(
+    unit_actions.make_commitment(
         number=matter, what=DUTY_AFTER_REOPENING.what, due=due, by=stage.cast.get_office_member(0), now=now
     )
     yield (now := _get_demo_datetime(stage, APPRAISAL + 11 + DUTY_AFTER_REOPENING.took, 950))
@@ -374,7 +374,7 @@ def _seed_final_fix(stage: DemoContext, matter: str, voices: int) -> Iterator[da
         with write_to_register(by=by, now=now):
             for index in range(first, min(first + CALLS_PER_BATCH, voices)):
                 solved = index % 9 != 4
-                judging.record_evaluation(
+                evaluations.record_evaluation(
                     voice=get_story_number(STORY, index),
                     heard=True,
                     solved=solved,

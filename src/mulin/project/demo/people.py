@@ -14,7 +14,7 @@ from types import MappingProxyType
 
 from mulin.core.people import search
 from mulin.core.people.models import Household, Person
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.project.demo.layout import COMMUNITIES, CommunityLayout, Town
 from mulin.project.demo.names import NameGenerator
 from mulin.project.demo.neighbourhood import DemoPlaces, create_door_places

@@ -11,17 +11,17 @@ from functools import partial
 
 from django.db.models import Q
 
-from mulin.apps.care.actions import follow_ups, visits, weekly
-from mulin.apps.care.actions.weekly import HOUR, AgreedVisit, VisitSlip
+from mulin.apps.care.actions import follow_ups, visits, weekly_visits
+from mulin.apps.care.actions.weekly_visits import HOUR, AgreedVisit, VisitSlip
 from mulin.apps.care.models import Assessment, FollowUp, Pair, Visit
-from mulin.apps.care.queries.week import HOURS, SATURDAY
+from mulin.apps.care.queries.weekly_visits import HOURS, SATURDAY
 from mulin.apps.care.rules.codes import NOT_MET, SLOTS, split_codes
 from mulin.core.gate import Viewer
 from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.refusals import Refusal
-from mulin.project.demo.cast import CALLBACK
 from mulin.project.demo.schedule import YEAR, get_demo_date
-from mulin.project.demo.telling import DemoContext
+from mulin.project.demo.staff import CALLBACK
+from mulin.project.demo.story_player import DemoContext
 
 ROUND_INTERVAL_DAYS, DAYS = 28, 3  # so no two visits of a pair are more than thirty days apart
 LAST_ROUND = YEAR - DAYS - 2  # its slips were typed in yesterday
@@ -97,7 +97,7 @@ class VisitScheduler:
                 AgreedVisit(pair, self.chance.choice(at), self.chance.choice(needs)) for pair, at, needs in choices
             ]
             with suppress(Refusal):
-                return weekly.plan_weekly_visits(agreed=agreed, by=self.worker, now=now)
+                return weekly_visits.plan_weekly_visits(agreed=agreed, by=self.worker, now=now)
         raise RuntimeError(f"no visits could be agreed on in {self.path} on {now:%d %B}")
 
     def _enter_visit_receipts(self, made: Sequence[Visit], now: datetime, *, last: bool) -> None:
@@ -117,7 +117,7 @@ class VisitScheduler:
             )
             for visit in made
         ]
-        weekly.record_visit_slips(slips=slips, by=self.worker, now=now)
+        weekly_visits.record_visit_slips(slips=slips, by=self.worker, now=now)
         self.stage.done += 1
         if outcomes and not last:
             self.schedule_at(now + HOUR, self.finish_follow_ups)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import socket
 
-from mulin.project.serving import working
+from mulin.project.serving import worker
 from mulin.project.serving.web import GunicornServer
 
 HOST = "127.0.0.1"
@@ -24,7 +24,7 @@ def find_free_port(wanted: int) -> int:
 
 
 def _start_job_worker(server: object) -> None:  # noqa: ARG001  its one argument is what the web server asks for
-    working.start_worker_thread()
+    worker.start_worker_thread()
 
 
 def serve_demo(port: int) -> None:

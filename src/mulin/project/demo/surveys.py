@@ -9,9 +9,9 @@ from datetime import datetime, timedelta
 
 from django.utils.translation import gettext_noop
 
-from mulin.apps.surveys.actions import answers, population, running, sampling
+from mulin.apps.surveys.actions import answers, lifecycle, population, sampling
 from mulin.apps.surveys.actions.answers import FilledForm
-from mulin.apps.surveys.actions.running import SurveyPlan
+from mulin.apps.surveys.actions.lifecycle import SurveyPlan
 from mulin.apps.surveys.models import CountingUnit, Invitation, SurveyAnswer
 from mulin.apps.surveys.queries.surveys import get_invitation_code
 from mulin.apps.surveys.rules import questions as rules
@@ -22,7 +22,7 @@ from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Place
 from mulin.core.records.days import start_of_day
 from mulin.project.demo.schedule import get_demo_date
-from mulin.project.demo.telling import DemoContext
+from mulin.project.demo.story_player import DemoContext
 
 Timeline = Iterator[datetime]
 Door = SurveyAnswer.Door
@@ -89,9 +89,9 @@ def _create_survey(
 ) -> str:
     first, last = (get_demo_date(stage.today, day) for day in days)
     plan = SurveyPlan(words[0], words[1], place, first, last, counting=counting, open_door=True)
-    number = running.create_survey(plan=plan, by=by, now=now).thread.number
+    number = lifecycle.create_survey(plan=plan, by=by, now=now).thread.number
     for one in asked:
-        running.add_survey_question(number=number, asked=one, by=by)
+        lifecycle.add_survey_question(number=number, asked=one, by=by)
     stage.done += 1 + len(asked)
     return number
 
@@ -189,14 +189,14 @@ def seed_needs_survey(stage: DemoContext) -> Timeline:
     now = _get_demo_datetime(stage, 250, 541)
     yield now
     sampling.draw_survey_sample(number=number, by=office, now=now)
-    running.open_survey(number=number, by=office, now=now)
+    lifecycle.open_survey(number=number, by=office, now=now)
     yield from _seed_survey_responses(stage, number, NEEDS_QUESTIONS, range(251, 263))
     yield _get_demo_datetime(stage, 265, 541)
     stage.done += 5
-    running.close_survey(number=number, by=office, now=_get_demo_datetime(stage, 265, 541))
+    lifecycle.close_survey(number=number, by=office, now=_get_demo_datetime(stage, 265, 541))
     yield _get_demo_datetime(stage, 265, 570)
     if SurveyAnswer.objects.filter(survey__thread__number=number).count() >= MIN_CELL_SIZE:
-        running.publish_survey_results(number=number, by=office, now=_get_demo_datetime(stage, 265, 570))
+        lifecycle.publish_survey_results(number=number, by=office, now=_get_demo_datetime(stage, 265, 570))
 
 
 def seed_canteen_survey(stage: DemoContext) -> Timeline:
@@ -221,7 +221,7 @@ def seed_canteen_survey(stage: DemoContext) -> Timeline:
     now = _get_demo_datetime(stage, 359, 541)
     yield now
     sampling.draw_survey_sample(number=number, by=office, now=now)
-    running.open_survey(number=number, by=office, now=now)
+    lifecycle.open_survey(number=number, by=office, now=now)
     stage.done += 3
     for count, at in enumerate(_seed_survey_responses(stage, number, CANTEEN_QUESTIONS, range(360, 370))):
         # Stop after five of the ten days, so that the survey is half done today.

@@ -12,10 +12,10 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from mulin.apps.voice.actions import clocks, intake, judging
+from mulin.apps.voice.actions import deadlines, evaluations, intake
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Matter
-from mulin.apps.voice.rules.clock import STEPS
+from mulin.apps.voice.rules.deadlines import STEPS
 from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.access.actions.cards import get_or_create_resident_login
 from mulin.core.access.viewers import build_login_viewer
@@ -26,33 +26,33 @@ from mulin.core.people.models import Person
 from mulin.core.records.days import record_daily_checksum, start_of_day, to_local_date
 from mulin.project.demo import (
     activities,
-    ahead,
     articles,
     associations,
     borrowing,
     briefs,
+    care_pairs,
     centre,
     circle,
+    collective_assets,
+    community_branding,
     diaries,
     distances,
     elections,
-    faces,
-    governing,
-    helping,
-    holdings,
+    governance,
     hotline,
-    hours,
     methods,
+    open311_reports,
     parking,
-    programs,
-    repairs,
+    repair_budget,
     stories,
     surveys,
     talks,
+    timebank_year,
+    upcoming_meetings,
 )
 from mulin.project.demo.schedule import YEAR, get_demo_date
 from mulin.project.demo.stories import Story
-from mulin.project.demo.telling import DemoContext, StoryPlayer, build_story_form_token
+from mulin.project.demo.story_player import DemoContext, StoryPlayer, build_story_form_token
 from mulin.project.tick import run_minute_tick
 
 EVERYDAY = Path(__file__).parent / "everyday"
@@ -110,11 +110,11 @@ def run_reduced_nightly_jobs(now: datetime) -> None:
     today = to_local_date(now)
     running = Matter.objects.filter(closed_at=None).values_list("window_ends", "paused_until", "due_at", "told")
     if any(ends and ends <= now for ends, _paused, _due, _told in running):
-        judging.close_evaluation_windows(now=now)
+        evaluations.close_evaluation_windows(now=now)
     if any(paused and paused < today for _ends, paused, _due, _told in running):
-        clocks.resume_expired_pauses(now=now)
+        deadlines.resume_expired_pauses(now=now)
     if any(due and due <= now and told < len(STEPS) for _ends, _paused, due, told in running):
-        clocks.escalate_overdue_matters(now=now)
+        deadlines.escalate_overdue_matters(now=now)
     record_daily_checksum(today - timedelta(days=1), now=now)
 
 
@@ -146,7 +146,7 @@ def seed_demo_year(stage: DemoContext, told: Sequence[Story], *, progress: Calla
         if raw["community"] in small.communities:
             clock.add_timeline(small.seed_unhandled_voice(index, raw))
     clock.add_timeline(seed_notification_rounds(stage, clock.now))
-    clock.add_timeline(programs.seed_open311_reports(stage, clock.now, small.communities))
+    clock.add_timeline(open311_reports.seed_open311_reports(stage, clock.now, small.communities))
     for play in (
         *diaries.seed_diaries(stage, small.communities),
         *hotline.seed_hotline_tickets(stage, small.communities),
@@ -154,7 +154,7 @@ def seed_demo_year(stage: DemoContext, told: Sequence[Story], *, progress: Calla
         clock.add_timeline(play)
     for play in (
         *seed_meetings(stage, told, small.communities),
-        *holdings.seed_collective_assets(stage, small.communities),
+        *collective_assets.seed_collective_assets(stage, small.communities),
     ):
         clock.add_timeline(play)
     clock.add_timeline(surveys.seed_needs_survey(stage))
@@ -166,10 +166,10 @@ def seed_demo_year(stage: DemoContext, told: Sequence[Story], *, progress: Calla
     clock.add_timeline(methods.seed_working_methods(stage))
     clock.add_timeline(circle.seed_facility_events(stage, small.communities))
     clock.add_timeline(borrowing.seed_lending(stage, small.communities))
-    clock.add_timeline(faces.seed_branding_and_signs(stage, small.communities))
+    clock.add_timeline(community_branding.seed_branding_and_signs(stage, small.communities))
     for play in (
-        *helping.seed_care_pairs(stage, small.communities),
-        *hours.seed_timebank(stage),
+        *care_pairs.seed_care_pairs(stage, small.communities),
+        *timebank_year.seed_timebank(stage),
         *articles.seed_articles(stage, small.communities),
     ):
         clock.add_timeline(play)
@@ -179,7 +179,7 @@ def seed_demo_year(stage: DemoContext, told: Sequence[Story], *, progress: Calla
     ):
         clock.add_timeline(play)
     clock.run_until(start_of_day(today) + MORNING, progress)
-    governing.seed_self_government(stage, start_of_day(today) + MORNING)
+    governance.seed_self_government(stage, start_of_day(today) + MORNING)
     elections.seed_election_today(stage, start_of_day(today) + MORNING)
     run_minute_tick(start_of_day(today) + MORNING)
 
@@ -190,10 +190,10 @@ def seed_meetings(stage: DemoContext, told: Sequence[Story], communities: set[st
         if talk.community in communities:
             yield talks.seed_talk(stage, talk)
     if "GH" in communities:
-        yield ahead.seed_council_today(stage)
+        yield upcoming_meetings.seed_council_today(stage)
     if "YX" in communities:
-        yield ahead.seed_upcoming_talk(stage)
-        yield repairs.seed_repair_budget_council(stage)
+        yield upcoming_meetings.seed_upcoming_talk(stage)
+        yield repair_budget.seed_repair_budget_council(stage)
     for story in told:
         if story.key == parking.STORY:
             yield parking.seed_parking_story(stage, story)

@@ -16,7 +16,7 @@ from mulin.core import jobs
 from mulin.core.gate import Viewer
 from mulin.core.jobs.models import Job
 from mulin.core.refusals import Refusal, require, require_max_length
-from mulin.project.district import fetching, reading
+from mulin.project.district import fetching, polling
 from mulin.project.district.addresses import parse_api_token, parse_street_url
 from mulin.project.district.client import NoAnswerError
 from mulin.project.district.entry_text import district_transaction, lock_district
@@ -93,18 +93,18 @@ def add_street(*, address: str, token: str, by: Viewer, now: datetime) -> Street
                 _("%(name)s已经接入了，地址是 %(address)s。如果它换了地址，请在它的页面上更改。")
                 % {"name": street.title, "address": street.address}
             )
-        elif reading.decrypt_token(street) != token:
+        elif polling.decrypt_token(street) != token:
             acts.add_entry("district.rekeyed", street=str(street.uuid))
-        street.address, street.token, street.removed_at = address, reading.encrypt_token(token), None
+        street.address, street.token, street.removed_at = address, polling.encrypt_token(token), None
         _save_new_revision(street)
-    reading.poll_streets([street], now)
+    polling.poll_streets([street], now)
     return Street.objects.get(pk=street.pk)
 
 
 def change_street_address(*, street: Street, address: str, token: str = "", by: Viewer, now: datetime) -> None:
     """Change a sub-district's URL if the same installation answers there; without `token` the old one is used."""
     require_sitewide_permission(by, RUN)
-    address, token = parse_street_url(address), parse_api_token(token) if token else reading.decrypt_token(street)
+    address, token = parse_street_url(address), parse_api_token(token) if token else polling.decrypt_token(street)
     require(street.removed_at is None, _("这个街道已经移除了。"))
     require(token, Problem.KEY_LOST.label)
     _require_unused_address(address, street)  # before asking: another street is not sent this one's token
@@ -116,10 +116,10 @@ def change_street_address(*, street: Street, address: str, token: str = "", by: 
             _("这个地址回答的是%(name)s，它的台账和这个街道的不是同一本。") % {"name": status["name"]},
         )
         _require_unused_address(address, street)
-        street.address, street.token = address, reading.encrypt_token(token)
+        street.address, street.token = address, polling.encrypt_token(token)
         _save_new_revision(street)
         acts.add_entry("district.moved", street=str(street.uuid))
-    reading.poll_streets([street], now)
+    polling.poll_streets([street], now)
 
 
 def replace_street_token(*, street: Street, token: str, by: Viewer, now: datetime) -> None:
@@ -133,10 +133,10 @@ def replace_street_token(*, street: Street, token: str, by: Viewer, now: datetim
         require(
             not Street.objects.filter(identity=status["identity"]).exclude(pk=street.pk).exists(), Problem.OTHER.label
         )
-        street.token = reading.encrypt_token(token)
+        street.token = polling.encrypt_token(token)
         _save_new_revision(street)
         acts.add_entry("district.rekeyed", street=str(street.uuid))
-    reading.poll_streets([street], now)
+    polling.poll_streets([street], now)
 
 
 def remove_street(*, street: Street, by: Viewer, now: datetime) -> None:
@@ -169,7 +169,7 @@ def queue_street_poll(*, streets: Sequence[Street] = (), by: Viewer, now: dateti
     require_sitewide_permission(by, SEE, RUN)
     require_district_mode()
     return jobs.enqueue_job(
-        reading.JOB, by=by, now=now, facts={"streets": [one.pk for one in streets]} if streets else {}
+        polling.JOB, by=by, now=now, facts={"streets": [one.pk for one in streets]} if streets else {}
     )
 
 

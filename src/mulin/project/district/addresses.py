@@ -8,8 +8,8 @@ from urllib.parse import urlsplit
 
 from django.utils.translation import gettext as _
 
+from mulin.core.parsing import normalize_input
 from mulin.core.refusals import Refusal, require
-from mulin.core.typed import normalize_input
 
 DEFAULT_PORTS = {"https": 443, "http": 80}
 MAX_ADDRESS_LENGTH = 200

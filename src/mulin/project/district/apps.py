@@ -13,10 +13,10 @@ class DistrictConfig(AppConfig):
     def ready(self) -> None:
         """Register policies, tasks, entry texts and the hourly job, and make witnessed codes append-only."""
         from mulin.core.records import appendonly  # noqa: PLC0415
-        from mulin.project.district import entry_text, models, owed, policies, reading  # noqa: PLC0415
+        from mulin.project.district import entry_text, models, policies, polling, tasks  # noqa: PLC0415
 
         appendonly.register_append_only_model(models.WitnessedCode)
         policies.register_policies()
         entry_text.register_entry_text()
-        owed.register_tasks()
-        reading.register_poll_job()
+        tasks.register_tasks()
+        polling.register_poll_job()

@@ -12,8 +12,8 @@ from http.client import HTTPConnection, HTTPException, HTTPSConnection
 from typing import Any
 from urllib.parse import urlsplit
 
+from mulin.project.district.api_schemas import ROOT
 from mulin.project.district.models import Problem
-from mulin.project.district.shapes import ROOT
 
 CONNECT_SECONDS, ANSWER_SECONDS = 5.0, 20.0
 MAX_RESPONSE_BYTES = 8 * 2**20  # bytes

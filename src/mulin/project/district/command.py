@@ -8,7 +8,7 @@ import sys
 import time
 from typing import Any
 
-from mulin.project.ready import prepare
+from mulin.project.django_setup import prepare
 
 RETRY_SECONDS = 2  # seconds between two tries of `add --wait`
 
@@ -33,7 +33,7 @@ def run_district_command(args: argparse.Namespace) -> int:
     """Run a `mulin district` subcommand; return 0 on success and 2 on refusal."""
     prepare()
     from mulin.core.refusals import Refusal  # noqa: PLC0415
-    from mulin.project.serving.obstacles import count_pending_migrations  # noqa: PLC0415
+    from mulin.project.serving.preflight import count_pending_migrations  # noqa: PLC0415
 
     if count_pending_migrations():
         sys.stderr.write("请先运行 mulin migrate。 Run `mulin migrate` first.\n")

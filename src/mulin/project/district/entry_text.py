@@ -8,8 +8,8 @@ from datetime import datetime
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.gate import Viewer
-from mulin.core.places.acts import PlaceEntryWriter, write_place_entries
 from mulin.core.places.models import Place
+from mulin.core.places.place_entries import PlaceEntryWriter, write_place_entries
 from mulin.core.places.queries import find_subdistrict
 from mulin.core.records import entry_text
 from mulin.core.refusals import Refusal

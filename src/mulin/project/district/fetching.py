@@ -7,7 +7,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any
 
-from mulin.project.district import client, shapes, validation
+from mulin.project.district import api_schemas, client, validation
 from mulin.project.district.client import NoAnswerError
 from mulin.project.district.models import OfferState, Problem
 from mulin.project.district.validation import InvalidAnswerError
@@ -43,9 +43,9 @@ def fetch_street_status(address: str, token: str) -> dict[str, Any]:
     """Fetch and validate a sub-district's status, including its identity, or raise `NoAnswerError`."""
     answer = client.request_street_api(address, token, "/status")
     try:
-        if validation.conform_to_schema(answer, shapes.ANY_STATUS)["format"] > shapes.FORMAT:
+        if validation.conform_to_schema(answer, api_schemas.ANY_STATUS)["format"] > api_schemas.FORMAT:
             raise NoAnswerError(Problem.TOO_NEW)
-        return dict(validation.conform_to_schema(answer, shapes.STATUS))
+        return dict(validation.conform_to_schema(answer, api_schemas.STATUS))
     except InvalidAnswerError as error:
         raise NoAnswerError(Problem.INVALID) from error
 
@@ -73,7 +73,7 @@ def fetch_street_reading(question: PollRequest) -> PollResult:
             for delivery, file in question.cards.items():
                 reading.delivered[delivery] = _deliver_method_card(question, file)
             reading.methods = validation.conform_to_schema(
-                client.request_street_api(address, token, "/methods"), shapes.METHODS
+                client.request_street_api(address, token, "/methods"), api_schemas.METHODS
             )
     return reading
 
@@ -85,4 +85,4 @@ def _deliver_method_card(question: PollRequest, file: str) -> str:
         if error.problem in UNREADABLE:
             return OfferState.UNREADABLE
         raise
-    return str(validation.conform_to_schema(answer, shapes.OFFER)["state"])
+    return str(validation.conform_to_schema(answer, api_schemas.OFFER)["state"])

@@ -8,8 +8,8 @@ from django import forms
 from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.fields import WholeNumberField
-from mulin.core.places.choosing import PlaceChoicesMixin
+from mulin.core.forms.fields import WholeNumberField
+from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
 from mulin.project.district.actions import MAX_REASON_LENGTH
 from mulin.project.district.models import Street

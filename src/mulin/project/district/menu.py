@@ -4,7 +4,7 @@ from django.conf import settings
 from django.utils.translation import pgettext_lazy
 
 from mulin.core.gate import Viewer
-from mulin.core.menu import MenuEntry, MenuGroup, register
+from mulin.core.web.menu import MenuEntry, MenuGroup, register
 from mulin.project.district.policies import RUN, SEE, has_sitewide_permission
 
 

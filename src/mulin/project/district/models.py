@@ -12,7 +12,7 @@ from django.db import models
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.language import choose_localized_name
+from mulin.core.i18n.language import choose_localized_name
 
 STALE_AFTER = timedelta(minutes=150)  # streets are read every hour; one round may be missed
 

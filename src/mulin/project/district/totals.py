@@ -10,11 +10,11 @@ from datetime import date, datetime
 from typing import Any
 
 from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
-from mulin.core.language import choose_localized_name
-from mulin.core.records import definitions
-from mulin.core.records.definitions import DISTANCES, IndicatorDefinition
+from mulin.core.i18n.language import choose_localized_name
+from mulin.core.records import indicator_definitions
+from mulin.core.records.indicator_definitions import DISTANCES, IndicatorDefinition
+from mulin.project.district.api_schemas import CURRENT_COUNTS, MONTHLY_COUNTS
 from mulin.project.district.models import Street
-from mulin.project.district.shapes import CURRENT_COUNTS, MONTHLY_COUNTS
 
 STANDARD_CATEGORY_NAMES = {one.code: (one.name, one.name_en) for one in DEFAULT_CATEGORIES}
 
@@ -106,7 +106,7 @@ class DistrictIndicator:
         for line in (line for one in self.sent.values() for line in one["amounts"]):
             amounts[line["amount"]] += line["n"]
         total: dict[str, Any] = {name: sum(one[name] for one in sums) for name in ("good", "n", "silent")}
-        if self.definition.shape is definitions.Aggregation.MEDIAN:
+        if self.definition.shape is indicator_definitions.Aggregation.MEDIAN:
             total["n"] = amounts.total()
         return {**total, "median": compute_histogram_median(amounts)} if sums else None
 
@@ -124,6 +124,6 @@ def combine_distance_indicators(streets: Sequence[Street]) -> tuple[date | None,
             one, {street: it for street, it in lines if (it["key"], it["version"]) == (one.key, one.version)}
         )
         for heading in DISTANCES
-        for one in definitions.list_indicators_in_force(month)
+        for one in indicator_definitions.list_indicators_in_force(month)
         if one.heading == heading
     ]

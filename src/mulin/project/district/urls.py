@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from django.urls import path
 
-from mulin.project.district.desk import cards, overview, streets
+from mulin.project.district.desk import method_cards, overview, streets
 from mulin.project.district.street import api
 
 app_name = "district"
@@ -13,9 +13,9 @@ urlpatterns = [
     path("desk/district/streets/", streets.list_connected_streets, name="streets"),
     path("desk/district/streets/<uuid:uuid>/", streets.show_connected_street, name="street"),
     path("desk/district/alarms/<uuid:uuid>/", streets.show_history_alarm, name="alarm"),
-    path("desk/district/methods/", cards.list_district_method_cards, name="cards"),
-    path("desk/district/methods/<uuid:uuid>/", cards.show_district_method_card, name="card"),
-    path("desk/method-offers/<uuid:uuid>/", cards.show_method_card_offer, name="offer"),
+    path("desk/district/methods/", method_cards.list_district_method_cards, name="cards"),
+    path("desk/district/methods/<uuid:uuid>/", method_cards.show_district_method_card, name="card"),
+    path("desk/method-offers/<uuid:uuid>/", method_cards.show_method_card_offer, name="offer"),
     path("api/v1/district/status", api.serve_street_status, name="status"),
     path("api/v1/district/history", api.serve_register_history, name="history"),
     path("api/v1/district/figures", api.serve_case_figures, name="figures"),

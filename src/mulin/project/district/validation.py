@@ -8,7 +8,7 @@ from datetime import date, datetime
 from typing import Any
 
 from mulin import canon
-from mulin.project.district import shapes
+from mulin.project.district import api_schemas
 
 TYPES = {"object": dict, "array": list, "string": str, "integer": int, "boolean": bool}
 YEARS = range(1900, 3000)
@@ -65,20 +65,22 @@ def _require_distinct_rows(rows: Sequence[Mapping[str, Any]], *names: str) -> No
 
 def _require_parts_within_totals(rows: Iterable[Mapping[str, Any]]) -> None:
     _require_valid(
-        all(row[part] <= row[whole] for row in rows for part, whole in shapes.DENOMINATOR_OF.items() if part in row)
+        all(
+            row[part] <= row[whole] for row in rows for part, whole in api_schemas.DENOMINATOR_OF.items() if part in row
+        )
     )
 
 
 def validate_history_response(answer: Any) -> dict[str, Any]:
     """Validate and return a sub-district's daily check codes and register head."""
-    history: dict[str, Any] = conform_to_schema(answer, shapes.HISTORY)
+    history: dict[str, Any] = conform_to_schema(answer, api_schemas.HISTORY)
     _require_distinct_rows(history["days"], "day")
     return history
 
 
 def validate_figures_response(answer: Any, months: Sequence[str]) -> dict[str, Any]:
     """Validate and return a sub-district's counts: exactly the requested months, with no duplicate rows."""
-    figures: dict[str, Any] = conform_to_schema(answer, shapes.FIGURES)
+    figures: dict[str, Any] = conform_to_schema(answer, api_schemas.FIGURES)
     _require_valid(figures["months"] == list(months) == [row["month"] for row in figures["requests"]])
     _require_valid({row["month"] for row in figures["monthly"]} <= set(months))
     _require_distinct_rows(figures["monthly"], "month", "category")
@@ -89,7 +91,7 @@ def validate_figures_response(answer: Any, months: Sequence[str]) -> dict[str, A
 
 def validate_distances_response(answer: Any, latest: str) -> dict[str, Any]:
     """Validate and return a sub-district's "four distances" indicators, for a month no later than `latest`."""
-    distances: dict[str, Any] = conform_to_schema(answer, shapes.DISTANCES)
+    distances: dict[str, Any] = conform_to_schema(answer, api_schemas.DISTANCES)
     _require_valid(distances["month"] is None or distances["month"] <= latest)
     _require_distinct_rows(distances["figures"], "key")
     sums = [row[name] for row in distances["figures"] for name in ("kept", "recounted") if row[name]]

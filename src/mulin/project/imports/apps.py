@@ -12,9 +12,9 @@ class ImportsConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the imports' policies, personal data, retention rules and background jobs."""
-        from mulin.project.imports import background, kept, personal_data, policies  # noqa: PLC0415
+        from mulin.project.imports import background, personal_data, policies, undo_values  # noqa: PLC0415
 
         policies.register_policies()
         personal_data.register_personal_data()
-        kept.register_undo_values()
+        undo_values.register_undo_values()
         background.register_import_jobs()

@@ -24,7 +24,7 @@ from mulin.core.jobs.work import JobRun
 from mulin.core.places.models import Place
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
-from mulin.project.imports import history, memory, returned, staging, undoing
+from mulin.project.imports import history, rejected_rows, remembered_choices, staging, undoing
 from mulin.project.imports.lists import (
     IMPORT_TYPES,
     ImportType,
@@ -50,7 +50,7 @@ def run_import_job(work: JobRun) -> None:
             _finish_import_record(work)
             raise Refusal(_("上传的名单已经不在了，请再上传一次。"))
         kind = with_coordinate_system(kind, staged.coordinates)
-        sheet = returned.strip_reasons_and_examples(
+        sheet = rejected_rows.strip_reasons_and_examples(
             read_spreadsheet(staged.data, sheet=staged.sheet, longest=kind.longest)
         )
         community = Place.objects.filter(path=work.facts["whose"]).first() if work.facts["whose"] else None
@@ -65,7 +65,7 @@ def run_import_job(work: JobRun) -> None:
                 work,
                 staged,
                 by,
-                memory.load_remembered_choices(kind.code, sheet.head, by).with_latest_choices(
+                remembered_choices.load_remembered_choices(kind.code, sheet.head, by).with_latest_choices(
                     sheet.head, columns, draft
                 ),
             )
@@ -104,7 +104,7 @@ def _validate_whole_list(work: JobRun, kind: ImportType, draft: ImportDraft) -> 
 
 
 def _begin_import_record(
-    work: JobRun, staged: staging.StagedUpload, by: Viewer, choices: memory.RememberedChoices
+    work: JobRun, staged: staging.StagedUpload, by: Viewer, choices: remembered_choices.RememberedChoices
 ) -> None:
     """Create the upload's `Import` row, refusing an upload that was already imported."""
     with work.step(done=0, size=work.facts["rows"]) as step:

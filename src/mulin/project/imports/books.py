@@ -12,11 +12,11 @@ from django.utils.translation import gettext as _
 from mulin.apps.sharing.actions.cataloguing import MOST_COPIES, ItemDetails, NewCopy, add_copies, update_copy
 from mulin.apps.sharing.models import OPEN_STATES, Copy, Station
 from mulin.apps.sharing.queries import stations
-from mulin.apps.sharing.rules import classes, codes
-from mulin.core import typed
+from mulin.apps.sharing.rules import call_numbers, codes
+from mulin.core import parsing
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.models import Place
-from mulin.core.places.normal import build_name_key, collapse_whitespace
+from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require_max_length
 from mulin.project.imports.journal import ImportJournal
@@ -99,7 +99,7 @@ class BooksImport:
             publisher=row.parse_field("publisher", "", _clean_limited_text, row.text("publisher"), 120),
             year=row.parse_field("year", None, codes.parse_publication_year, row.text("year")),
             isbn=row.parse_field("isbn", "", codes.require_valid_isbn, row.text("isbn")),
-            call_number=row.parse_field("call_number", "", classes.parse_call_number, row.text("call_number")),
+            call_number=row.parse_field("call_number", "", call_numbers.parse_call_number, row.text("call_number")),
         )
         label = "" if row.text("barcode") in self._row_numbers else row.text("barcode")
         code = row.parse_field("barcode", "", codes.parse_barcode, label)
@@ -178,7 +178,7 @@ def _parse_book_title(text: str) -> str:
 
 
 def _parse_copy_count(text: str) -> int:
-    count = typed.parse_int(text.removesuffix(".0").rstrip("本册 ")) if text else 1
+    count = parsing.parse_int(text.removesuffix(".0").rstrip("本册 ")) if text else 1
     if not 1 <= count <= MOST_COPIES:
         raise Wrong("count", _("册数要在 1 到 200 之间。"))
     return count

@@ -16,27 +16,27 @@ from typing import Any
 from django.utils import translation
 from django.utils.translation import gettext as _
 
-from mulin.apps.care.actions import leaving, needing
-from mulin.apps.care.actions.needing import AssessmentInput, HelperOffer
-from mulin.apps.care.forms.needing import CONSENT_WORDING, HALF_YEAR
+from mulin.apps.care.actions import assessments, pair_ending
+from mulin.apps.care.actions.assessments import AssessmentInput, HelperOffer
+from mulin.apps.care.forms.assessments import CONSENT_WORDING, HALF_YEAR
 from mulin.apps.care.models import OPEN, Assessment, Helper, Pair
 from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RISKS, SLOTS, TIPS, VISIT_INTERVALS, join_codes
-from mulin.core import typed
+from mulin.core import parsing
 from mulin.core.gate import Viewer
+from mulin.core.parsing import convert_chinese_numerals, normalize_input
 from mulin.core.people.matching import MatchDoubt
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.records.days import to_local_date
-from mulin.core.typed import convert_chinese_numerals, normalize_input
 from mulin.project.imports.journal import ImportJournal
+from mulin.project.imports.person_columns import PersonRowParser
 from mulin.project.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
-from mulin.project.imports.residents import ResidentIndex
+from mulin.project.imports.resident_index import ResidentIndex
 from mulin.project.imports.states import ENDED
-from mulin.project.imports.who import PersonRowParser
 from mulin.project.spreadsheet import Sheet
-from mulin.project.spreadsheet.field import ImportField
 from mulin.project.spreadsheet.fields import HELPERS, HOMES, PEOPLE, Mapped
+from mulin.project.spreadsheet.import_field import ImportField
 
 _SEPARATORS = re.compile(r"[,，、;；/ ]+")
 _YES = {"是", "是的", "同意", "已签", "已签字", "签了", "yes", "y", "√", "✓"}
@@ -99,7 +99,7 @@ class _CareImport(ABC):
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
         self._by, self._now, self._today = by, now, to_local_date(now)
-        self._reader = PersonRowParser(by=by, now=now, community=community, verb=needing.CARE_PERMISSION)
+        self._reader = PersonRowParser(by=by, now=now, community=community, verb=assessments.CARE_PERMISSION)
         self._words = {name: ChoiceParser(name, codes) for name, codes in self.coded.items()}
         self._living = Person.objects.filter(left_on=None).in_bulk()
         self._rows: list[tuple[Person, Any]] = []
@@ -195,11 +195,11 @@ class HelpersImport(_CareImport):
         capacity = row.parse_field("capacity", 1, self._words["capacity"].parse_choice, row.text("capacity") or "1")
         skills, slots, dialects = (self._parse_choice_cell(row, name) for name in ("skills", "slots", "dialects"))
         sex = row.parse_field("sex", "", self._words["sex"].parse_choice, row.text("sex")) if row.text("sex") else ""
-        until = row.parse_field("trained_until", self._today, typed.parse_typed_date, row.text("trained_until"))
+        until = row.parse_field("trained_until", self._today, parsing.parse_typed_date, row.text("trained_until"))
         if row.faults or person is None:
             return ""
         said = HelperOffer(kind, until, capacity, skills, dialects, slots, sex)
-        row.parse_field("trained_until", None, needing.validate_helper_offer, person, said, self._today)
+        row.parse_field("trained_until", None, assessments.validate_helper_offer, person, said, self._today)
         before = self._helpers.get(person.pk)
         if before and _is_helper_unchanged(before, said):
             return "same"
@@ -212,8 +212,8 @@ class HelpersImport(_CareImport):
             Helper, Helper.objects.filter(person__in=self._list_affected_person_ids()).values_list("pk", flat=True)
         )
         for person in self._ending:
-            leaving.retire_helper(helper=self._helpers[person.pk], by=self._by, now=self._now)
-        journal.track_created(needing.enlist_helpers(listed=self._rows, by=self._by, now=self._now))
+            pair_ending.retire_helper(helper=self._helpers[person.pk], by=self._by, now=self._now)
+        journal.track_created(assessments.enlist_helpers(listed=self._rows, by=self._by, now=self._now))
 
 
 def _is_helper_unchanged(row: Helper, said: HelperOffer) -> bool:
@@ -244,7 +244,7 @@ class CareNeedsImport(_CareImport):
         needs, tips, slots = (self._parse_choice_cell(row, name) for name in ("needs", "tips", "slots"))
         until = self._today + HALF_YEAR
         if row.text("expires_on"):
-            until = row.parse_field("expires_on", until, typed.parse_typed_date, row.text("expires_on"))
+            until = row.parse_field("expires_on", until, parsing.parse_typed_date, row.text("expires_on"))
         row.parse_field("agreed", None, _require_signed_consent, row.text("agreed"))
         if row.faults or person is None:
             return ""
@@ -253,7 +253,7 @@ class CareNeedsImport(_CareImport):
         facts = [join_codes(needs, NEEDS), risk, every, join_codes(tips, TIPS), join_codes(slots, SLOTS)]
         if before and before[:-1] == facts and (before[-1] == until or not row.text("expires_on")):
             return "same"
-        row.parse_field("expires_on", None, needing.validate_assessment, person, said, self._today)
+        row.parse_field("expires_on", None, assessments.validate_assessment, person, said, self._today)
         self._queue_row(person, said)
         return "changed" if before else "new"
 
@@ -262,9 +262,9 @@ class CareNeedsImport(_CareImport):
         standing = Assessment.objects.filter(person__in=self._list_affected_person_ids(), ended_at=None)
         journal.track_changes(Assessment, standing.values_list("pk", flat=True))
         for person in self._ending:
-            leaving.record_help_not_needed(person=person, by=self._by, now=self._now)
+            pair_ending.record_help_not_needed(person=person, by=self._by, now=self._now)
         journal.track_created(
-            needing.record_assessments(listed=self._rows, wording=str(CONSENT_WORDING), by=self._by, now=self._now)
+            assessments.record_assessments(listed=self._rows, wording=str(CONSENT_WORDING), by=self._by, now=self._now)
         )
 
 

@@ -9,22 +9,22 @@ from datetime import date
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.collective import wording
+from mulin.apps.collective import board_text
 from mulin.apps.collective.actions import assets, contracts
 from mulin.apps.collective.models import Asset, Books, Contract
 from mulin.apps.collective.rules import measures, rent
-from mulin.core import typed
-from mulin.core.places.normal import build_name_key, collapse_whitespace
+from mulin.core import parsing
+from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.refusals import Refusal, require
-from mulin.project.imports import collective_words as words
+from mulin.project.imports import collective_terms as words
 from mulin.project.imports.collective_books import CollectiveImport, clean_cell_text, parse_optional_cell
 from mulin.project.imports.journal import ImportJournal
 from mulin.project.imports.plan import ImportPlan, ImportRow, ProgressCallback
 from mulin.project.imports.quantities import format_unit_key
 from mulin.project.imports.questions import ImportDraft
 from mulin.project.spreadsheet import Sheet
-from mulin.project.spreadsheet.field import normalize_heading
 from mulin.project.spreadsheet.fields import CONTRACTS, Mapped
+from mulin.project.spreadsheet.import_field import normalize_heading
 
 ENDED = "导入时已经结束"  # stored as the contract's reason; the sheet's own remark may be private
 _COUNT = r"(?:\d{1,2}|[一二两三四五六七八九十]{1,3})"
@@ -62,7 +62,7 @@ class ContractsImport(CollectiveImport):
                 "term", (date.min, date.min), _parse_lease_term, row.text("term"), row.text("starts_on")
             )
             if "term" not in row.faults:
-                row.values["term"] = wording.format_date_range(first, last)
+                row.values["term"] = board_text.format_date_range(first, last)
                 for code, day in (("starts_on", first), ("ends_on", last)):
                     if parse_optional_cell(row, code, day, self.day) != day:
                         row.faults[code] = _("和“租期”里写的不是同一天。")
@@ -172,13 +172,13 @@ class ContractsImport(CollectiveImport):
 
 def _parse_lease_term(text: str, starts_on: str) -> tuple[date, date]:
     """Parse a lease's first and last day from a date range, or from a number of years and a start date."""
-    written = typed.normalize_for_parsing(text)
+    written = parsing.normalize_for_parsing(text)
     if starts_on and (found := _YEARS.fullmatch(written)):
-        first, years = typed.parse_typed_date(starts_on), typed.parse_int(found[1])
+        first, years = parsing.parse_typed_date(starts_on), parsing.parse_int(found[1])
         if 0 < years <= contracts.LONGEST_LISTED:
             return first, rent.compute_term_end(first, years)
     beside = _YEARS_BESIDE.fullmatch(written)
-    return typed.parse_date_range((beside["before"] or beside["behind"]) if beside else text)
+    return parsing.parse_date_range((beside["before"] or beside["behind"]) if beside else text)
 
 
 def _parse_rent_increase(text: str, head: str) -> tuple[int, int, int]:

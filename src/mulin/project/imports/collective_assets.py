@@ -10,23 +10,23 @@ from typing import Any, NamedTuple
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.collective import wording
+from mulin.apps.collective import board_text
 from mulin.apps.collective.actions import assets
 from mulin.apps.collective.models import Asset, Books
-from mulin.core import typed
-from mulin.core.places.normal import build_name_key
+from mulin.core import parsing
+from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal, require
-from mulin.project.imports import collective_words as words
-from mulin.project.imports.atlas import PlaceIndex
+from mulin.project.imports import collective_terms as words
 from mulin.project.imports.collective_books import CollectiveImport, OwnerResolver, clean_cell_text, parse_optional_cell
 from mulin.project.imports.journal import ImportJournal
+from mulin.project.imports.place_index import PlaceIndex
 from mulin.project.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong
 from mulin.project.imports.quantities import format_unit_key
 from mulin.project.imports.questions import ImportDraft, ImportQuestion
 from mulin.project.imports.row_numbers import NameAgreement, find_row_numbers
 from mulin.project.spreadsheet import Sheet, SheetRow
-from mulin.project.spreadsheet.field import EMPTY_WORDS, normalize_heading
 from mulin.project.spreadsheet.fields import ASSETS, Mapped
+from mulin.project.spreadsheet.import_field import EMPTY_WORDS, normalize_heading
 
 MAX_NAMES_SHOWN = 10
 NUMBERS, SAME_LIST, OTHER_LIST = "numbers", "same", "other"
@@ -71,7 +71,7 @@ def _choose_area_column(draft: ImportDraft, columns: list[int]) -> None:
 def _is_quantity_not_area(draft: ImportDraft, line: SheetRow) -> bool:
     """Return whether a figure in the quantity-or-area column (数量或建筑面积) is a count of items."""
     text = draft.get_row_text(line, "area")
-    if typed.find_area_unit(text):
+    if parsing.find_area_unit(text):
         return False
     with suppress(Refusal):
         return (
@@ -303,11 +303,11 @@ class AssetsImport(CollectiveImport):
 
 
 def _parse_area_hundredths(text: str, unit: str) -> int:
-    return typed.parse_area(text, unit).hundredths
+    return parsing.parse_area(text, unit).hundredths
 
 
 def _parse_amount_in_fen(text: str, unit: str) -> int:
-    return typed.parse_money(text, unit).hundredths
+    return parsing.parse_money(text, unit).hundredths
 
 
 def _build_updated_asset(row: ImportRow, known: Asset, given: dict[str, Any]) -> Asset:
@@ -330,8 +330,8 @@ def _build_updated_asset(row: ImportRow, known: Asset, given: dict[str, Any]) ->
 def _format_asset_field(row: Asset, name: str) -> str:
     value = getattr(row, name)
     ways: dict[str, Any] = {
-        "area": wording.format_area,
-        "fen": wording.format_yuan,
+        "area": board_text.format_area,
+        "fen": board_text.format_yuan,
         "kind": Asset.Kind,
         "state": Asset.State,
     }

@@ -11,17 +11,17 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.collective.models import Books
 from mulin.apps.collective.policies import KEEPER_PERMISSION
-from mulin.core import typed
+from mulin.core import parsing
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.models import Place
-from mulin.core.places.normal import build_name_key, collapse_whitespace
+from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require_max_length
-from mulin.project.imports.atlas import PlaceIndex
+from mulin.project.imports.place_index import PlaceIndex
 from mulin.project.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
 from mulin.project.spreadsheet import Sheet
-from mulin.project.spreadsheet.field import ImportField
 from mulin.project.spreadsheet.fields import STAKES, Mapped
+from mulin.project.spreadsheet.import_field import ImportField
 
 
 def clean_cell_text(text: str, most: int) -> str:
@@ -79,7 +79,7 @@ class CollectiveImport:
         self.by, self.now, self.today = by, now, to_local_date(now)
         self.atlas = PlaceIndex(doors=self.fields is STAKES)
         self.owners = OwnerResolver(by, community, self.atlas)
-        self.day = cache(typed.parse_typed_date)  # many contracts begin and end on the same days
+        self.day = cache(parsing.parse_typed_date)  # many contracts begin and end on the same days
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""

@@ -13,11 +13,11 @@ from mulin.apps.collective import households
 from mulin.apps.collective.actions import members
 from mulin.apps.collective.models import Books, Stake
 from mulin.apps.collective.rules import measures
-from mulin.core import gate, typed
+from mulin.core import gate, parsing
 from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Person
 from mulin.core.places.actions import clean_place_name
-from mulin.core.places.normal import build_name_key, collapse_whitespace
+from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import Refusal, require
 from mulin.project.imports.collective_books import CollectiveImport, clean_cell_text, parse_optional_cell
@@ -144,8 +144,8 @@ def choose_household_payees(draft: ImportDraft) -> None:
 
 
 def _parse_birth_year(text: str) -> int:
-    found = re.match(r"(?:19|20)\d\d", typed.normalize_input(text))
-    return int(found[0]) if found else typed.parse_birth_year(text)
+    found = re.match(r"(?:19|20)\d\d", parsing.normalize_input(text))
+    return int(found[0]) if found else parsing.parse_birth_year(text)
 
 
 class StakesImport(CollectiveImport):

@@ -13,11 +13,11 @@ from functools import lru_cache
 
 from django.utils.translation import gettext as _
 
-from mulin.core import typed
+from mulin.core import parsing
 from mulin.project.imports.quantities import AREA, MONEY, Measure, format_unit_key, list_quantity_columns
 from mulin.project.imports.questions import ImportDraft, ImportQuestion
 from mulin.project.spreadsheet import SheetRow
-from mulin.project.spreadsheet.field import normalize_heading
+from mulin.project.spreadsheet.import_field import normalize_heading
 
 YUAN = "元"
 BY_ROW, SEND_BACK = "rows", "none"
@@ -60,7 +60,7 @@ class UnitEvidence:
 
 def _normalize_unit_name(word: str, measure: Measure) -> str:
     """Return the standard name of the unit that a word means, or "" for an unsupported unit."""
-    unit = typed.find_area_unit(word) if measure is AREA else word.rstrip("元圆") + YUAN
+    unit = parsing.find_area_unit(word) if measure is AREA else word.rstrip("元圆") + YUAN
     return unit if unit in measure.units else ""
 
 
@@ -106,13 +106,13 @@ def _infer_unit_from_format(form: str, measure_name: str) -> str:
     """
     form = form.partition(";")[0]
     if measure_name == AREA.name:
-        return typed.find_area_unit(re.sub(r'["\\]', "", form))
+        return parsing.find_area_unit(re.sub(r'["\\]', "", form))
     point = re.search(r'(?:[!\\]\.|"\.")(0+)', form)
     commas = re.search(r"0(,+)(?![#0,])", form)
     divisor = 10 ** ((len(point[1]) if point else 0) + 3 * (len(commas[1]) if commas else 0))
     shown = re.search("[万千亿]|元", form)
-    size = typed.MONEY_UNITS[_normalize_unit_name(shown[0], MONEY)] if shown else divisor if divisor > 1 else 0
-    return next((unit for unit, yuan in typed.MONEY_UNITS.items() if yuan * divisor == size), "")
+    size = parsing.MONEY_UNITS[_normalize_unit_name(shown[0], MONEY)] if shown else divisor if divisor > 1 else 0
+    return next((unit for unit, yuan in parsing.MONEY_UNITS.items() if yuan * divisor == size), "")
 
 
 def _collect_row_units(
@@ -164,7 +164,7 @@ def _collect_conflicting_units(
 ) -> None:
     """Record cells with an explicit unit that casts doubt on the column's bare figures."""
     if measure is AREA:
-        units = {typed.find_area_unit(text) for text in texts} - {""}
+        units = {parsing.find_area_unit(text) for text in texts} - {""}
         if evidence.clear and not evidence.by_row and units - evidence.clear.keys():
             evidence.contradicted = True
             evidence.hints.append(_("别的格子写着%(unit)s。") % {"unit": min(units - evidence.clear.keys())})

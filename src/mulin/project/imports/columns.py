@@ -12,12 +12,12 @@ from dataclasses import replace
 
 from django.utils.translation import gettext as _
 
-from mulin.core.typed.identity_numbers import mask_identity_numbers_in_text
+from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
 from mulin.project.imports.questions import ImportDraft, ImportQuestion
-from mulin.project.spreadsheet.field import EMPTY_WORDS, ImportField, normalize_heading
+from mulin.project.spreadsheet.column_guessing import SheetHeadings
+from mulin.project.spreadsheet.column_owners import FORMER_HOMES, ColumnOwner, is_contact_role
 from mulin.project.spreadsheet.fields import analyze_headings, guess_column_mapping
-from mulin.project.spreadsheet.guessing import SheetHeadings
-from mulin.project.spreadsheet.whose import FORMER_HOMES, ColumnOwner, is_contact_role
+from mulin.project.spreadsheet.import_field import EMPTY_WORDS, ImportField, normalize_heading
 
 NONE = "none"
 _NO_NAMES = EMPTY_WORDS | {"不是", "是的", "户主", "非户主", "本人", "健在", "已故", "去世"}

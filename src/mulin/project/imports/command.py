@@ -10,19 +10,19 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from uuid import UUID
 
-from mulin.project.collecting import reduce_garbage_collection
+from mulin.project.django_setup import prepare
+from mulin.project.gc_tuning import reduce_garbage_collection
 from mulin.project.imports.sheet_options import add_sheet_options, explain_unreadable_file
-from mulin.project.ready import prepare
 from mulin.project.spreadsheet import BadTable
 
 if TYPE_CHECKING:
     from mulin.core.places.models import Place
     from mulin.project.imports.lists import ImportType
-    from mulin.project.imports.memory import RememberedChoices
     from mulin.project.imports.models import Import
     from mulin.project.imports.plan import ImportPlan, RowProblem
     from mulin.project.imports.questions import ImportDraft
-    from mulin.project.imports.returned import RejectedRowsFile
+    from mulin.project.imports.rejected_rows import RejectedRowsFile
+    from mulin.project.imports.remembered_choices import RememberedChoices
     from mulin.project.spreadsheet import Sheet
 
 
@@ -120,8 +120,8 @@ def _resolve_column_mapping(
 
 def _resolve_coordinate_system(args: argparse.Namespace, kind: ImportType, draft: ImportDraft) -> str:
     """Return the coordinate system of a list's points, if an option or the sheet indicates one."""
-    from mulin.project.imports.points import detect_coordinate_system  # noqa: PLC0415
-    from mulin.project.imports.returned import find_embedded_coordinate_system  # noqa: PLC0415
+    from mulin.project.imports.coordinates import detect_coordinate_system  # noqa: PLC0415
+    from mulin.project.imports.rejected_rows import find_embedded_coordinate_system  # noqa: PLC0415
 
     if not kind.points or "lat" not in draft.mapped:
         return ""
@@ -142,12 +142,12 @@ def _resolve_columns_and_answers(
 ) -> tuple[ImportDraft, RememberedChoices]:
     """Map the columns and answer the questions from the options; return the draft and the choices to remember."""
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.project.imports import console, memory  # noqa: PLC0415
+    from mulin.project.imports import console, remembered_choices  # noqa: PLC0415
     from mulin.project.imports.lists import prepare_import_draft  # noqa: PLC0415
     from mulin.project.imports.plan import list_unmapped_required_fields  # noqa: PLC0415
 
-    last = memory.load_remembered_choices(kind.code, sheet.head, SYSTEM)
-    last = (memory.RememberedChoices(last.headings) if args.afresh else last).with_returned_columns(sheet)
+    last = remembered_choices.load_remembered_choices(kind.code, sheet.head, SYSTEM)
+    last = (remembered_choices.RememberedChoices(last.headings) if args.afresh else last).with_returned_columns(sheet)
     columns, answers = (
         _resolve_column_mapping(args, kind.fields, sheet.head, last),
         console.parse_answer_options(args.answer),
@@ -174,10 +174,10 @@ def _import_list_file(args: argparse.Namespace) -> int:
 
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
     from mulin.core.places.queries import list_communities  # noqa: PLC0415
-    from mulin.project.imports import console, history, returned  # noqa: PLC0415
+    from mulin.project.imports import console, history, rejected_rows  # noqa: PLC0415
     from mulin.project.imports.lists import IMPORT_TYPES, import_list, with_coordinate_system  # noqa: PLC0415
     from mulin.project.imports.quantities import list_quantity_columns  # noqa: PLC0415
-    from mulin.project.imports.readings import build_parsed_preview  # noqa: PLC0415
+    from mulin.project.imports.value_descriptions import build_parsed_preview  # noqa: PLC0415
     from mulin.project.spreadsheet import ALL_BYTES, ALL_ROWS, read_spreadsheet  # noqa: PLC0415
 
     if not args.file.is_file():
@@ -186,7 +186,7 @@ def _import_list_file(args: argparse.Namespace) -> int:
     if args.community and community is None:
         raise BadTable(f"没有代号是 {args.community} 的社区（村）。")
     data = args.file.read_bytes()
-    original = returned.strip_reasons_and_examples(
+    original = rejected_rows.strip_reasons_and_examples(
         read_spreadsheet(data, sheet=args.sheet, most_rows=ALL_ROWS, most_bytes=ALL_BYTES)
     )
     kind, now = IMPORT_TYPES[args.kind], timezone.now()
@@ -227,9 +227,9 @@ def _import_list_file(args: argparse.Namespace) -> int:
             else:
                 history.mark_import_done(source)
     _print_lines(console.describe_parsed_values(build_parsed_preview(kind.code, draft, plan)))
-    choices = returned.collect_choices_to_embed(original.head, draft, coordinates)
+    choices = rejected_rows.collect_choices_to_embed(original.head, draft, coordinates)
     quantities = [column for _code, column, _measure in list_quantity_columns(draft)]
-    build = partial(returned.build_rejected_rows_file, data, original, choices=choices, quantities=quantities)
+    build = partial(rejected_rows.build_rejected_rows_file, data, original, choices=choices, quantities=quantities)
     return _print_import_result(args, plan, source, partial(_write_errors_file, args, plan, build))
 
 
@@ -263,7 +263,7 @@ def _write_errors_file(
     args: argparse.Namespace, plan: ImportPlan, build: Callable[[list[RowProblem]], RejectedRowsFile]
 ) -> None:
     """Write the rejected rows for correction if `--good-rows` was given; otherwise write every error by line."""
-    from mulin.core.csv_export import build_csv  # noqa: PLC0415
+    from mulin.core.exports.spreadsheets import build_csv  # noqa: PLC0415
 
     if args.good_rows:
         args.errors.write_bytes(build(plan.problems).data)

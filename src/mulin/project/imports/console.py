@@ -5,10 +5,10 @@ from __future__ import annotations
 import shlex
 from collections.abc import Iterator, Mapping, Sequence
 
-from mulin.core import typed
-from mulin.project.imports.memory import RememberedChoices
+from mulin.core import parsing
 from mulin.project.imports.questions import AnswerOrigin, AskedQuestion, ImportDraft
-from mulin.project.imports.readings import ParsedPreview
+from mulin.project.imports.remembered_choices import RememberedChoices
+from mulin.project.imports.value_descriptions import ParsedPreview
 from mulin.project.spreadsheet import BadTable
 
 ORIGIN_NOTES = {
@@ -30,7 +30,7 @@ def parse_answer_options(options: Sequence[str]) -> dict[str, str]:
 
 def parse_unit_options(units: Sequence[str]) -> dict[str, str]:
     """Parse `--unit` options into answers, keyed by the alias of the question that each answers."""
-    return {f"unit:{'money' if unit in typed.MONEY_UNITS else 'area'}": unit for unit in units}
+    return {f"unit:{'money' if unit in parsing.MONEY_UNITS else 'area'}": unit for unit in units}
 
 
 def _needs_explicit_answer(one: AskedQuestion) -> bool:

@@ -6,8 +6,8 @@ import re
 
 from django.utils.translation import gettext as _
 
+from mulin.project.imports.person_columns import ADDRESS_FIELDS
 from mulin.project.imports.questions import ImportDraft
-from mulin.project.imports.who import ADDRESS_FIELDS
 
 _DITTO = re.compile(r"""[（(]?(?:[住地]址)?同上[)）]?|[〃″"“”]{1,2}""")
 

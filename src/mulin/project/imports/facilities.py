@@ -17,21 +17,21 @@ from mulin.apps.nearby.actions.facilities import (
     update_facility,
 )
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.notifications import watching
+from mulin.core.notifications import arrangement_checks
 from mulin.core.people import phone as phones
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.coordinates import CoordinateSystem
 from mulin.core.places.models import Facility, Need, Place, StepFree
-from mulin.core.places.normal import build_name_key, collapse_whitespace
+from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.places.opening_hours import OpeningHours
 from mulin.core.places.opening_hours import describe_opening_hours as hours_said
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import COMMUNITIES, get_community_path
 from mulin.core.records.days import to_local_date
-from mulin.project.imports.atlas import PlaceIndex
+from mulin.project.imports.coordinates import parse_coordinates
 from mulin.project.imports.journal import ImportJournal
+from mulin.project.imports.place_index import PlaceIndex
 from mulin.project.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
-from mulin.project.imports.points import parse_coordinates
 from mulin.project.imports.states import ENDED
 from mulin.project.spreadsheet import Sheet
 from mulin.project.spreadsheet.fields import FACILITIES, Mapped
@@ -170,12 +170,14 @@ class FacilitiesImport:
         return "changed"
 
     @cached_property
-    def _arrangements(self) -> list[watching.Arrangement]:
-        return [one for _watch, one in watching.list_all_arrangements(self._now)]
+    def _arrangements(self) -> list[arrangement_checks.Arrangement]:
+        return [one for _watch, one in arrangement_checks.list_all_arrangements(self._now)]
 
     def _note_dependent_arrangements(self, row: ImportRow, facility: Facility) -> None:
         """Add the arrangements that depend on a facility to the preview."""
-        if titles := [one.title for one in self._arrangements if watching.get_dependency_key(facility) in one.rests_on]:
+        if titles := [
+            one.title for one in self._arrangements if arrangement_checks.get_dependency_key(facility) in one.rests_on
+        ]:
             row.note_change(facility.name, _("相关的安排"), _("、").join(dict.fromkeys(titles)), _("办不成的列入待办"))
 
     def write(self, journal: ImportJournal) -> None:

@@ -10,8 +10,8 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.places.models import Place
 from mulin.project.imports.questions import AnswerOrigin, ImportDraft
-from mulin.project.spreadsheet.field import ImportField
 from mulin.project.spreadsheet.fields import Mapped
+from mulin.project.spreadsheet.import_field import ImportField
 
 
 class UploadForm(forms.Form):

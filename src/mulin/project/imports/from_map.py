@@ -17,12 +17,12 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.nearby.actions.positions import set_building_position
 from mulin.apps.nearby.queries.map_features import load_current_features
-from mulin.core.fields import TickedKeysField, TokenForm
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.forms.fields import TickedKeysField, TokenForm
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_permitted_communities
 from mulin.core.records import idempotency
 from mulin.core.refusals import Refusal, require
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, serve_action
 from mulin.project.imports import history, map_matching
 from mulin.project.imports.lists import IMPORT_TYPES, import_list

@@ -8,18 +8,18 @@ from django.utils.translation import gettext as _
 
 from mulin.core.access.actions.grids import LONGEST_NAME
 from mulin.core.gate import Viewer
+from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
 from mulin.core.people import facts
 from mulin.core.places.grids import GridMap, get_grid_title, normalize_grid_name
-from mulin.core.places.listed_grids import assign_homes_to_grids
+from mulin.core.places.imported_grids import assign_homes_to_grids
 from mulin.core.places.models import GridPlace
-from mulin.core.places.normal import collapse_whitespace
+from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.queries import get_community_path, list_communities
-from mulin.core.typed.identity_numbers import mask_identity_numbers_in_text
-from mulin.project.imports.further_columns import FactColumnFinder, list_distinct_values, report_ignored_values
+from mulin.project.imports.fact_columns import FactColumnFinder, list_distinct_values, report_ignored_values
 from mulin.project.imports.journal import ImportJournal
 from mulin.project.imports.plan import ImportRow, Wrong
 from mulin.project.imports.questions import ImportDraft
-from mulin.project.spreadsheet.field import EMPTY_WORDS
+from mulin.project.spreadsheet.import_field import EMPTY_WORDS
 
 GRID = "grid"
 NO_GRID = frozenset((*EMPTY_WORDS, "未划入网格", "未划分", "待定"))

@@ -15,7 +15,7 @@ from mulin.core.places.models import Need
 from mulin.project.imports.care import CareNeedsImport, HelpersImport
 from mulin.project.imports.lists import ImportType
 from mulin.project.imports.logins import get_role_labels
-from mulin.project.spreadsheet.field import ImportField
+from mulin.project.spreadsheet.import_field import ImportField
 
 Hints = dict[str, str]
 MULTIPLE_CHOICE_FIELDS = {"skills", "dialects", "slots", "needs", "tips"}

@@ -14,9 +14,9 @@ from django.db.models import F
 
 from mulin.core.gate import Viewer
 from mulin.project.imports.journal import ImportJournal, WrittenRow
-from mulin.project.imports.memory import RememberedChoices
 from mulin.project.imports.models import Changed, Import, Made
 from mulin.project.imports.plan import ImportPlan
+from mulin.project.imports.remembered_choices import RememberedChoices
 
 CHUNK = 500
 

@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 from typing import Any
 
-from mulin.project.ready import prepare
+from mulin.project.django_setup import prepare
 
 ADDRESS = "https://raw.githubusercontent.com/NateScarlet/holiday-cn/master/YEAR.json"
 

@@ -18,20 +18,20 @@ from mulin.core.gate import SYSTEM
 from mulin.core.places import address
 from mulin.core.places.actions import LONGEST_CODE
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.normal import build_natural_sort_key, collapse_whitespace
+from mulin.core.places.normalization import build_natural_sort_key, collapse_whitespace
 from mulin.core.places.queries import COMMUNITIES, get_community_path
-from mulin.project.imports.atlas import PlaceIndex
-from mulin.project.imports.listed_homes import (
+from mulin.project.imports.address_parser import (
     GROUP,
     ParsedHome,
     build_estate_key,
     is_similar_estate_name,
     parse_home_address,
 )
+from mulin.project.imports.person_columns import ADDRESS_FIELDS, PLANNED, join_address_cells
+from mulin.project.imports.place_index import PlaceIndex
 from mulin.project.imports.plan import ImportRow, Wrong
 from mulin.project.imports.questions import ImportDraft, ImportQuestion
-from mulin.project.imports.who import ADDRESS_FIELDS, PLANNED, join_address_cells
-from mulin.project.spreadsheet.field import normalize_heading
+from mulin.project.spreadsheet.import_field import normalize_heading
 
 LONGEST_ESTATE, MAX_NAMES_SHOWN, MOST_COMPARED = 40, 8, 200
 BACK, NONE = "back", "none"

@@ -16,7 +16,7 @@ from mulin.apps.collective.policies import KEEPER_PERMISSION as KEEPS
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
-from mulin.project.collecting import reduce_garbage_collection
+from mulin.project.gc_tuning import reduce_garbage_collection
 from mulin.project.imports import collective, collective_assets, collective_members, history, people, state_words
 from mulin.project.imports.books import BooksImport
 from mulin.project.imports.care import CareNeedsImport, HelpersImport
@@ -30,10 +30,10 @@ from mulin.project.imports.home_tree import plan_missing_homes
 from mulin.project.imports.hotline_times import mark_handover_column_read
 from mulin.project.imports.journal import ImportJournal
 from mulin.project.imports.logins import LoginsImport
-from mulin.project.imports.merged import resolve_merged_quantities
+from mulin.project.imports.merged_cells import resolve_merged_quantities
 from mulin.project.imports.models import Import
-from mulin.project.imports.particulars import read_personal_details
 from mulin.project.imports.people import PeopleImport
+from mulin.project.imports.personal_details import read_personal_details
 from mulin.project.imports.places import PlacesImport
 from mulin.project.imports.plan import ImportPlan, ProgressCallback, RowProblem, list_unmapped_required_fields
 from mulin.project.imports.questions import ImportDraft, ImportStep
@@ -46,7 +46,6 @@ from mulin.project.imports.voices import (
     read_ticket_replies,
 )
 from mulin.project.spreadsheet import LONGEST_CELL, MOST_BYTES, Sheet
-from mulin.project.spreadsheet.field import ImportField
 from mulin.project.spreadsheet.fields import (
     ASSETS,
     BOOKS,
@@ -63,6 +62,7 @@ from mulin.project.spreadsheet.fields import (
     Mapped,
     guess_column_mapping,
 )
+from mulin.project.spreadsheet.import_field import ImportField
 
 
 class ListImporter(Protocol):

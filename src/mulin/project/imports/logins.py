@@ -21,12 +21,12 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.records.days import to_local_date
 from mulin.core.records.writing import write_to_register
-from mulin.project.imports.atlas import PlaceIndex
 from mulin.project.imports.journal import ImportJournal
+from mulin.project.imports.place_index import PlaceIndex
 from mulin.project.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
 from mulin.project.imports.states import ENDED
 from mulin.project.spreadsheet import Sheet

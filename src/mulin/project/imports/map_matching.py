@@ -15,9 +15,9 @@ from mulin.apps.nearby.queries.map_features import MapBuilding, MapFacility
 from mulin.core.people import phone as phones
 from mulin.core.places import geometry
 from mulin.core.places.models import Facility, Kind, Need, Place
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal
-from mulin.project.imports.listed_homes import GROUP, build_estate_key, parse_home_address
+from mulin.project.imports.address_parser import GROUP, build_estate_key, parse_home_address
 from mulin.project.spreadsheet import Sheet, SheetCell, SheetRow
 
 METRE = 90  # 1e-7 degree of latitude

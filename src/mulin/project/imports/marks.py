@@ -17,21 +17,21 @@ from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
-from mulin.core import typed
+from mulin.core import parsing
 from mulin.core.people import facts
 from mulin.core.people.actions.marks import LONGEST_VALUE
 from mulin.core.people.facts import Fact, FactType
 from mulin.core.people.mark_rules import require_allowed_subject
-from mulin.core.people.particulars import clean_unencrypted_text
+from mulin.core.people.personal_details import clean_unencrypted_text
 from mulin.core.refusals import Refusal
-from mulin.project.imports.further_columns import (
+from mulin.project.imports.fact_columns import (
     FactColumnFinder,
     ask_about_unknown_values,
     list_distinct_values,
     report_ignored_values,
 )
 from mulin.project.imports.questions import ImportDraft
-from mulin.project.spreadsheet.field import EMPTY_WORDS
+from mulin.project.spreadsheet.import_field import EMPTY_WORDS
 
 MARKS, NEWCOMER = "marks", "newcomer"
 YES, NO = "yes", "no"
@@ -59,7 +59,7 @@ def load_imported_marks(text: str) -> list[ImportedMark]:
 
 def _parse_optional_day(text: str) -> date | None:
     with suppress(Refusal):
-        return typed.parse_typed_date(text)
+        return parsing.parse_typed_date(text)
     return None
 
 
@@ -79,7 +79,7 @@ def _parse_mark_details(name: str, text: str) -> ImportedMark:
             raise Refusal(part)
         else:
             try:
-                first, last = typed.parse_date_range(part)
+                first, last = parsing.parse_date_range(part)
                 said = said._replace(starts_on=first.isoformat(), ends_on=last.isoformat())
             except Refusal:
                 details.append(part)

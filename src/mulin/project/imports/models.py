@@ -13,7 +13,7 @@ class Import(models.Model):
 
     `place_path` is the common ancestor of everything it wrote. `upload` names the uploaded file while its
     rejected rows can still be downloaded. `headings` is a digest of the column headings, and `choices`
-    holds the columns and answers chosen for them (`memory.py`).
+    holds the columns and answers chosen for them (`remembered_choices.py`).
     """
 
     class State(models.TextChoices):

@@ -11,31 +11,31 @@ from django.db import transaction
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from mulin.core import typed
+from mulin.core import parsing
 from mulin.core.gate import Viewer
 from mulin.core.people import matching
 from mulin.core.people import phone as phones
 from mulin.core.people.actions import ImportedPerson as Listed
 from mulin.core.people.actions import bulk_register_people, record_departure
-from mulin.core.people.actions.listed_facts import save_imported_facts
+from mulin.core.people.actions.imported_facts import save_imported_facts
 from mulin.core.people.matching import MatchDoubt, PersonInRow, RegisteredPerson, is_row_number
 from mulin.core.people.models import Mark, Person
-from mulin.core.places.many import bulk_create_doors, bulk_create_places
+from mulin.core.places.bulk import bulk_create_doors, bulk_create_places
 from mulin.core.places.models import Place
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import get_community_path
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
-from mulin.project.imports.atlas import ResolvedHome
-from mulin.project.imports.by_number import match_resident_by_number
-from mulin.project.imports.further_facts import DetailChanges, StoredDetails, assign_numbers_and_marks
 from mulin.project.imports.grids import GridAssignments
+from mulin.project.imports.identity_number_matching import match_resident_by_number
 from mulin.project.imports.journal import ImportJournal
+from mulin.project.imports.person_columns import ImportedPerson, PersonRowParser
+from mulin.project.imports.place_index import ResolvedHome
 from mulin.project.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
-from mulin.project.imports.residents import ResidentIndex
+from mulin.project.imports.resident_details import DetailChanges, StoredDetails, assign_numbers_and_marks
+from mulin.project.imports.resident_index import ResidentIndex
 from mulin.project.imports.state_words import is_death_remark
 from mulin.project.imports.states import ENDED, ENDED_ON, ENDED_WORDS
-from mulin.project.imports.who import ImportedPerson, PersonRowParser
 from mulin.project.spreadsheet import Sheet
 from mulin.project.spreadsheet.fields import PEOPLE, Mapped
 
@@ -214,7 +214,7 @@ class PeopleImport:
             return None
         today, died = to_local_date(self._now), is_death_remark(row.text(ENDED_WORDS))
         try:
-            day = typed.parse_typed_date(row.text(ENDED_ON))
+            day = parsing.parse_typed_date(row.text(ENDED_ON))
         except Refusal:
             self._undated += 1
             return _Departure(today, day_unknown=True, died=died)

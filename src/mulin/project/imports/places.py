@@ -9,6 +9,7 @@ from django.db import transaction
 from django.utils.translation import gettext as _
 
 from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.parsing import normalize_input, phones
 from mulin.core.places.actions import (
     LONGEST_NAME,
     LONGEST_PATH,
@@ -18,17 +19,16 @@ from mulin.core.places.actions import (
     set_place_location,
     validate_place_level,
 )
+from mulin.core.places.bulk import bulk_create_places
 from mulin.core.places.coordinates import CoordinateSystem
 from mulin.core.places.door_names import derive_door_name
-from mulin.core.places.many import bulk_create_places
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.normal import build_name_key, collapse_whitespace
+from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.places.queries import COMMUNITIES
-from mulin.core.typed import normalize_input, phones
-from mulin.project.imports.atlas import PlaceIndex
+from mulin.project.imports.coordinates import parse_coordinates
 from mulin.project.imports.journal import ImportJournal
+from mulin.project.imports.place_index import PlaceIndex
 from mulin.project.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
-from mulin.project.imports.points import parse_coordinates
 from mulin.project.imports.row_numbers import find_row_numbers
 from mulin.project.spreadsheet import Sheet
 from mulin.project.spreadsheet.fields import PLACES, Mapped

@@ -5,7 +5,7 @@ An importer takes part like this:
 - Its `check` passes each row to a callback. For every value that will change, the callback calls
   `ImportRow.note_change` with human-readable texts. The preview shows the first twenty changes.
 - The results of `ImportRow.parse_field` are kept in `row.values`; the preview shows them beside the cells
-  (`readings.py`).
+  (`value_descriptions.py`).
 - Its `write(journal)` tells the journal (`imports/journal.py`) which database rows it is about to change
   and which it has created, so that the import can be undone.
 """
@@ -20,12 +20,12 @@ from typing import Any, TypeVar
 
 from django.utils.translation import gettext as _
 
+from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
 from mulin.core.refusals import Refusal
-from mulin.core.typed.identity_numbers import mask_identity_numbers_in_text
 from mulin.project.imports.questions import ImportQuestion
 from mulin.project.spreadsheet import BROKEN, Sheet
-from mulin.project.spreadsheet.field import ImportField
 from mulin.project.spreadsheet.fields import Mapped
+from mulin.project.spreadsheet.import_field import ImportField
 
 FIRST_CHANGES = FIRST_ROWS = 20
 

@@ -20,15 +20,17 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.nearby.actions.facilities import MAP_EDIT_PERMISSION
 from mulin.core import jobs
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.coordinates import CoordinateSystem
 from mulin.core.places.queries import list_communities
-from mulin.core.places.walking import load_walking_map
+from mulin.core.places.walking_network import load_walking_map
 from mulin.core.records import idempotency
-from mulin.core.submit import get_form_status_code, refusal_as_message
-from mulin.project.imports import history, memory, returned, staging, workbooks
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_message
+from mulin.project.imports import history, rejected_rows, remembered_choices, staging, workbooks
 from mulin.project.imports.background import IMPORT_JOB
+from mulin.project.imports.coordinates import detect_coordinate_system, locate_first_point
 from mulin.project.imports.forms import ColumnMappingForm, QuestionsForm
+from mulin.project.imports.history_views import show_import
 from mulin.project.imports.lists import (
     IMPORT_TYPES,
     ImportType,
@@ -38,12 +40,10 @@ from mulin.project.imports.lists import (
     with_coordinate_system,
 )
 from mulin.project.imports.models import Import
-from mulin.project.imports.past import show_import
 from mulin.project.imports.plan import ImportPlan
-from mulin.project.imports.points import detect_coordinate_system, locate_first_point
 from mulin.project.imports.quantities import list_quantity_columns
 from mulin.project.imports.questions import AnswerOrigin, ImportDraft
-from mulin.project.imports.readings import build_parsed_preview
+from mulin.project.imports.value_descriptions import build_parsed_preview
 from mulin.project.imports.views import get_own_upload_or_404
 from mulin.project.spreadsheet import Sheet, WhichSheet, read_spreadsheet
 from mulin.project.spreadsheet.fields import Mapped, find_ambiguous_fields
@@ -64,7 +64,7 @@ def preview_upload(request: Request, uuid: UUID) -> HttpResponse:
     if request.method == "POST" and {"instead", "sheet", "coordinates"} & request.POST.keys():
         return _update_upload_options(request, upload)
     try:
-        sheet = returned.strip_reasons_and_examples(
+        sheet = rejected_rows.strip_reasons_and_examples(
             read_spreadsheet(upload.data, sheet=upload.sheet, longest=kind.longest)
         )
     except WhichSheet as which:
@@ -72,7 +72,7 @@ def preview_upload(request: Request, uuid: UUID) -> HttpResponse:
     if (
         kind.points
         and not upload.coordinates
-        and (told := detect_coordinate_system(sheet.head) or returned.find_embedded_coordinate_system(sheet))
+        and (told := detect_coordinate_system(sheet.head) or rejected_rows.find_embedded_coordinate_system(sheet))
     ):
         upload, kind = replace(upload, coordinates=told), with_coordinate_system(kind, told)
         staging.save_upload_metadata(upload)
@@ -101,7 +101,9 @@ def _preview_or_store_sheet(
     request: Request, upload: staging.StagedUpload, kind: ImportType, sheet: Sheet
 ) -> HttpResponse:
     """Render the parsed list, or store it if the posted form leaves no question open."""
-    last = memory.load_remembered_choices(kind.code, sheet.head, request.viewer).with_returned_columns(sheet)
+    last = remembered_choices.load_remembered_choices(kind.code, sheet.head, request.viewer).with_returned_columns(
+        sheet
+    )
     form = _build_mapping_form(request, upload, kind, sheet, last)
     draft = _apply_posted_answers(request, upload, sheet, form, last) if form.is_valid() else None
     plan = None
@@ -136,7 +138,7 @@ def _preview_or_store_sheet(
 
 def _save_choices_with_upload(upload: staging.StagedUpload, sheet: Sheet, draft: ImportDraft) -> None:
     """Save the answers with the upload, for its rejected rows and its job, whose arguments may hold no free text."""
-    choices = returned.collect_choices_to_embed(sheet.head, draft, upload.coordinates)
+    choices = rejected_rows.collect_choices_to_embed(sheet.head, draft, upload.coordinates)
     quantities = [column for _code, column, _measure in list_quantity_columns(draft)]
     staging.save_upload_metadata(replace(upload, answers=draft.answers, choices=choices, quantities=quantities))
 
@@ -159,7 +161,7 @@ def _apply_posted_answers(
     upload: staging.StagedUpload,
     sheet: Sheet,
     form: ColumnMappingForm,
-    last: memory.RememberedChoices,
+    last: remembered_choices.RememberedChoices,
 ) -> ImportDraft:
     """Run the import's questions with the posted answers, saving these with the upload."""
     ask = partial(
@@ -198,7 +200,11 @@ def _needs_preview_again(request: Request, draft: ImportDraft) -> bool:
 
 
 def _build_mapping_form(
-    request: Request, upload: staging.StagedUpload, kind: ImportType, sheet: Sheet, last: memory.RememberedChoices
+    request: Request,
+    upload: staging.StagedUpload,
+    kind: ImportType,
+    sheet: Sheet,
+    last: remembered_choices.RememberedChoices,
 ) -> ColumnMappingForm:
     own = list_communities().filter(request.viewer.build_scope_filter(kind.verb, "path"))
     given: Any = request.POST if request.method == "POST" else request.GET if request.GET.get("mapped") else None
@@ -249,7 +255,7 @@ def _build_map_previews(request: Request, sheet: Sheet, mapped: Mapped) -> list[
 
 
 def _list_unresolved_fields(
-    kind: ImportType, sheet: Sheet, last: memory.RememberedChoices
+    kind: ImportType, sheet: Sheet, last: remembered_choices.RememberedChoices
 ) -> list[tuple[Any, tuple[str, ...]]]:
     """List the fields that several columns could hold and that no remembered choice settles."""
     labels = {one.code: one.label for one in kind.fields}
@@ -270,7 +276,7 @@ def _store_valid_rows(
     upload: staging.StagedUpload,
     kind: ImportType,
     draft: ImportDraft,
-    choices: memory.RememberedChoices,
+    choices: remembered_choices.RememberedChoices,
 ) -> tuple[ImportPlan | None, Import | None]:
     """Revalidate and store the valid rows exactly once; no import results if none is valid or the write is refused."""
     by, now, key = request.viewer, timezone.now(), f"import:{upload.uuid}"

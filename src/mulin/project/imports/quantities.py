@@ -8,8 +8,9 @@ from typing import NamedTuple
 from django.utils.translation import get_language
 from django.utils.translation import gettext as _
 
-from mulin.apps.collective import wording
-from mulin.core import costs, typed
+from mulin.apps.collective import board_text
+from mulin.core import parsing
+from mulin.core.parsing import amounts
 from mulin.project.imports.questions import ImportDraft
 
 WAN, YI = 10**4 * 100, 10**8 * 100  # fen
@@ -19,19 +20,19 @@ class Measure(NamedTuple):
     """A kind of quantity, with `read(text, unit)` and `show` working in hundredths; counts have no `units`."""
 
     name: str
-    read: Callable[[str, str], typed.Quantity]
+    read: Callable[[str, str], parsing.Quantity]
     show: Callable[[int], str]
     units: tuple[str, ...] = ()
 
 
 def format_money_with_scale(fen: int) -> str:
     """Format fen as yuan, adding 万 or 亿 for large sums so that nobody has to count zeros."""
-    exact = _("%(n)s 元") % {"n": costs.format_hundredths(fen)}
+    exact = _("%(n)s 元") % {"n": amounts.format_hundredths(fen)}
     if fen < 10 * WAN or get_language() == "en":
         return exact
     size, unit = (YI, "亿元") if fen >= YI else (WAN, "万元")
     rounded = (fen * 100 + size // 2) // size
-    return f"{exact}（{'' if rounded * size == fen * 100 else '≈'}{costs.format_hundredths(rounded)} {unit}）"
+    return f"{exact}（{'' if rounded * size == fen * 100 else '≈'}{amounts.format_hundredths(rounded)} {unit}）"
 
 
 def append_column_unit(text: str, unit: str) -> str:
@@ -40,24 +41,26 @@ def append_column_unit(text: str, unit: str) -> str:
 
 
 def _build_count_measure(name: str, show: Callable[[int], str], *words: str) -> Measure:
-    return Measure(name, lambda text, unit: typed.parse_counted_quantity(append_column_unit(text, unit), *words), show)
+    return Measure(
+        name, lambda text, unit: parsing.parse_counted_quantity(append_column_unit(text, unit), *words), show
+    )
 
 
 MONEY = Measure(
     "money",
-    lambda text, unit: typed.parse_money(text.partition("/")[0], unit),
+    lambda text, unit: parsing.parse_money(text.partition("/")[0], unit),
     format_money_with_scale,
-    tuple(typed.MONEY_UNITS),
+    tuple(parsing.MONEY_UNITS),
 )
-AREA = Measure("area", typed.parse_area, lambda area: wording.format_area(area) or "0", tuple(typed.AREA_UNITS))
+AREA = Measure("area", parsing.parse_area, lambda area: board_text.format_area(area) or "0", tuple(parsing.AREA_UNITS))
 MEASURES = {
     "fen": MONEY,
     "yearly": MONEY,
     "arrears": MONEY,
     "area": AREA,
-    "shares": _build_count_measure("shares", wording.format_shares, "股", "份"),
-    "count": _build_count_measure("copies", costs.format_hundredths, "册", "本"),
-    "capacity": _build_count_measure("households", costs.format_hundredths, "户"),
+    "shares": _build_count_measure("shares", board_text.format_shares, "股", "份"),
+    "count": _build_count_measure("copies", amounts.format_hundredths, "册", "本"),
+    "capacity": _build_count_measure("households", amounts.format_hundredths, "户"),
 }
 
 

@@ -18,8 +18,8 @@ Steps run again for every preview and whenever a job resumes, so they must not w
 give the same keys. A step may replace `draft.sheet` and change `draft.mapped`; to pass an answer on to a
 row's validation, use `draft.set_text`, or read `sheet.answers` there.
 
-An answer comes from the first of: the user, the list that these rejected rows came from (`returned.py`),
-the last list with the same headings (`memory.py`), `preselected`, `default`. A remembered answer counts
+An answer comes from the first of: the user, the list that these rejected rows came from (`rejected_rows.py`),
+the last list with the same headings (`remembered_choices.py`), `preselected`, `default`. A remembered answer counts
 only if `preselected` and `evidence` are unchanged, so it never overrides new evidence.
 
 Units, merged quantities and totals are asked about after the type's own steps, for every type
@@ -39,8 +39,8 @@ if TYPE_CHECKING:
     from mulin.core.gate import Viewer
     from mulin.core.places.models import Place
     from mulin.project.spreadsheet import Sheet, SheetRow
-    from mulin.project.spreadsheet.field import ImportField
     from mulin.project.spreadsheet.fields import Mapped
+    from mulin.project.spreadsheet.import_field import ImportField
 
 
 def _hash_parts(*parts: str) -> str:

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from copy import copy
 from functools import partial
 
-from mulin.project.ready import prepare
+from mulin.project.django_setup import prepare
 from mulin.project.spreadsheet import ALL_BYTES, BadTable, WhichSheet, list_importable_sheets
 
 CommandHandler = Callable[[argparse.Namespace], int]

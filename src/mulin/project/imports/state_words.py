@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.collective.models import Asset, Stake
 from mulin.apps.sharing.models import Copy
 from mulin.apps.voice.models import Voice
-from mulin.project.imports.collective_words import USES
+from mulin.project.imports.collective_terms import USES
 from mulin.project.imports.states import BACK, ENDED, KEEP, EndedStatus, StatusVocabulary
 
 _DEAD = "已故|亡故|病故|身故|病逝|去世|过世|离世|逝世|死亡|已死|(?:已)?殁|已亡|火化|deceased"

@@ -23,11 +23,11 @@ from typing import NamedTuple
 from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 
-from mulin.core.places.normal import build_name_key, collapse_whitespace
+from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.project.imports.questions import ImportDraft, ImportQuestion
-from mulin.project.spreadsheet.field import EMPTY_WORDS, normalize_heading
+from mulin.project.spreadsheet.column_owners import BRACKETED_TEXT
 from mulin.project.spreadsheet.fields import get_known_headings
-from mulin.project.spreadsheet.whose import BRACKETED_TEXT
+from mulin.project.spreadsheet.import_field import EMPTY_WORDS, normalize_heading
 
 ENDED, ENDED_WORDS, ENDED_ON = "ended", "ended_words", "ended_on"
 KEEP, SKIP, BACK = "keep", "skip", "back"

@@ -14,7 +14,7 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from mulin.project.ready import prepare
+from mulin.project.django_setup import prepare
 
 CREDIT = "© OpenStreetMap contributors"
 HOUSES = ("building",)
@@ -60,13 +60,13 @@ def run_import_streets_command(args: argparse.Namespace) -> int:
 
 
 def _read_map_features(path: Path) -> Iterable[Any]:
-    from mulin.apps.nearby.rules import tags  # noqa: PLC0415
+    from mulin.apps.nearby.rules import osm_tags  # noqa: PLC0415
     from mulin.engines import reach  # noqa: PLC0415
 
-    for number, one in enumerate(reach.read_features(path, (*tags.KEYS, *HOUSES))):
+    for number, one in enumerate(reach.read_features(path, (*osm_tags.KEYS, *HOUSES))):
         if number % 1000 == 0:
             _print_progress(f"已看 {number} 处")
-        if tags.get_need_from_tags(one.tags) or tags.is_residential_building(one.tags):
+        if osm_tags.get_need_from_tags(one.tags) or osm_tags.is_residential_building(one.tags):
             yield one
 
 
@@ -74,7 +74,7 @@ def import_map_data(raw: Any, found: list[Any], args: argparse.Namespace, *, now
     """Import a map in one transaction; return the counts of roads, new facilities and new buildings."""
     from django.db import transaction  # noqa: PLC0415
 
-    from mulin.apps.nearby.actions.ways import save_walking_network  # noqa: PLC0415
+    from mulin.apps.nearby.actions.path_network import save_walking_network  # noqa: PLC0415
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
     from mulin.core.places.queries import find_subdistrict  # noqa: PLC0415
 
@@ -110,9 +110,9 @@ def _find_nearest_community(homes: list[Any], lon7: int, lat7: int) -> Any:
 
 
 def _import_buildings(found: list[Any], now: datetime) -> int:
-    from mulin.apps.nearby.rules import tags  # noqa: PLC0415
+    from mulin.apps.nearby.rules import osm_tags  # noqa: PLC0415
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.core.places.many import bulk_create_places  # noqa: PLC0415
+    from mulin.core.places.bulk import bulk_create_places  # noqa: PLC0415
     from mulin.core.places.models import Kind, Place  # noqa: PLC0415
     from mulin.core.places.queries import list_communities  # noqa: PLC0415
 
@@ -121,7 +121,7 @@ def _import_buildings(found: list[Any], now: datetime) -> int:
     homes, count = list(list_communities()), defaultdict[str, int](int)
     rows = []
     for one in found:
-        if not tags.is_residential_building(one.tags):
+        if not osm_tags.is_residential_building(one.tags):
             continue
         home = _find_nearest_community(homes, one.lon7, one.lat7)
         count[home.path] += 1
@@ -141,7 +141,7 @@ def _import_buildings(found: list[Any], now: datetime) -> int:
 
 def _import_facilities(found: list[Any], source: str, now: datetime) -> int:
     from mulin.apps.nearby.actions.facilities import import_facilities  # noqa: PLC0415
-    from mulin.apps.nearby.rules import tags  # noqa: PLC0415
+    from mulin.apps.nearby.rules import osm_tags  # noqa: PLC0415
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
     from mulin.core.places.models import Facility, Need  # noqa: PLC0415
     from mulin.core.places.queries import list_communities  # noqa: PLC0415
@@ -150,7 +150,7 @@ def _import_facilities(found: list[Any], source: str, now: datetime) -> int:
     homes, called = list(list_communities()), dict(Need.objects.order_by("starts_on").values_list("code", "name"))
     rows = defaultdict[str, list[Facility]](list)
     for one in found:
-        need = tags.get_need_from_tags(one.tags)
+        need = osm_tags.get_need_from_tags(one.tags)
         if need not in called:
             continue
         home = _find_nearest_community(homes, one.lon7, one.lat7)
@@ -163,8 +163,8 @@ def _import_facilities(found: list[Any], source: str, now: datetime) -> int:
                 lat_e7=one.lat7,
                 lon_e7=one.lon7,
                 phone=one.tags.get("phone", "")[:40],
-                hours=tags.get_hours_from_tags(one.tags)[:200],
-                step_free=tags.get_step_free_from_tags(one.tags),
+                hours=osm_tags.get_hours_from_tags(one.tags)[:200],
+                step_free=osm_tags.get_step_free_from_tags(one.tags),
                 key=f"osm:{one.kind}/{one.osm_id}",
                 source=source[:200],
                 starts_on=to_local_date(now),

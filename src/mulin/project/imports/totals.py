@@ -15,7 +15,7 @@ from mulin.core.refusals import Refusal
 from mulin.project.imports.quantities import Measure, format_unit_key, list_quantity_columns
 from mulin.project.imports.questions import ImportDraft, ImportQuestion
 from mulin.project.spreadsheet import SheetRow
-from mulin.project.spreadsheet.entries import is_labelled_total
+from mulin.project.spreadsheet.data_rows import is_labelled_total
 
 KEY = "total:"
 MAX_DIFFERENCES_SHOWN = 3

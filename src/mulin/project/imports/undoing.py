@@ -26,7 +26,7 @@ from mulin.core.records import vacuum
 from mulin.core.refusals import Refusal
 from mulin.project.imports.journal import Values, compute_row_checksum, list_tracked_columns, to_json_value
 from mulin.project.imports.models import Changed, Import, Made
-from mulin.project.imports.taking_back import DEFAULT_IN_USE_REASON, IN_USE_REASONS, UNDO_HANDLERS
+from mulin.project.imports.undo_handlers import DEFAULT_IN_USE_REASON, IN_USE_REASONS, UNDO_HANDLERS
 
 CHUNK = 500
 MAX_REASON_LENGTH = 200

@@ -23,9 +23,9 @@ from mulin.core.people import phone as phones
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
-from mulin.core.places.normal import build_name_key, collapse_whitespace
-from mulin.project.imports.atlas import PlaceIndex
+from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.project.imports.journal import ImportJournal
+from mulin.project.imports.place_index import PlaceIndex
 from mulin.project.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
 from mulin.project.imports.row_numbers import compare_names_by_number, find_row_numbers
 from mulin.project.imports.states import ENDED

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from django.urls import path
 
-from mulin.project.imports import from_map, past, preview, views
+from mulin.project.imports import from_map, history_views, preview, views
 
 app_name = "imports"
 urlpatterns = [
-    path("desk/import/", past.list_past_imports, name="past"),
-    path("desk/import/past/<uuid:uuid>/", past.show_import, name="one"),
-    path("desk/import/past/<uuid:uuid>/undo/", past.submit_import_undo, name="undo"),
+    path("desk/import/", history_views.list_past_imports, name="past"),
+    path("desk/import/past/<uuid:uuid>/", history_views.show_import, name="one"),
+    path("desk/import/past/<uuid:uuid>/undo/", history_views.submit_import_undo, name="undo"),
     path("desk/import/places/", views.upload_places, name="places"),
     path("desk/import/people/", views.upload_residents, name="people"),
     path("desk/import/units/", views.upload_units, name="units"),

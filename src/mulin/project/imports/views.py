@@ -13,12 +13,12 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core.access.capabilities import ROLES
-from mulin.core.csv_export import build_csv
-from mulin.core.exports import NOBODY, mark_as_download
-from mulin.core.pages import Request, declare_page_access, may_open_url
+from mulin.core.exports.disclosure import NOBODY, mark_as_download
+from mulin.core.exports.spreadsheets import build_csv
 from mulin.core.practices.state import get_feature_switches
-from mulin.core.submit import get_form_status_code
-from mulin.project.imports import hints, returned, staging
+from mulin.core.web.pages import Request, declare_page_access, may_open_url
+from mulin.core.web.submit import get_form_status_code
+from mulin.project.imports import hints, rejected_rows, staging
 from mulin.project.imports.forms import UploadForm
 from mulin.project.imports.lists import IMPORT_TYPES, ImportType, with_coordinate_system
 from mulin.project.imports.plan import RowProblem
@@ -191,8 +191,8 @@ def download_rejected_rows(request: Request, uuid: UUID) -> HttpResponse:
     """Download an import's rejected rows with their reasons, to be corrected and uploaded again."""
     upload, kind = get_own_upload_or_404(request, uuid)
     data, problems = upload.data, staging.load_upload_problems(upload.uuid)
-    sheet = returned.strip_reasons_and_examples(read_spreadsheet(data, sheet=upload.sheet, longest=kind.longest))
-    file = returned.build_rejected_rows_file(
+    sheet = rejected_rows.strip_reasons_and_examples(read_spreadsheet(data, sheet=upload.sheet, longest=kind.longest))
+    file = rejected_rows.build_rejected_rows_file(
         data,
         sheet,
         problems,

@@ -14,18 +14,18 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.actions import intake
 from mulin.apps.voice.actions.imported import close_imported_voice
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.apps.voice.actions.whereabouts import NOWHERE, ProblemLocation
+from mulin.apps.voice.actions.location import NOWHERE, ProblemLocation
 from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.queries.categories import match_hotline_category
-from mulin.core import typed
+from mulin.core import parsing
 from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.parsing.phones import refuse_identity_number
 from mulin.core.places.models import Place
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import coarsen_to_building, get_community_path
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
-from mulin.core.typed.phones import refuse_identity_number
-from mulin.project.imports.heard_before import (
+from mulin.project.imports.deduplication import (
     ImportedMessage,
     KnownMessage,
     MatchResult,
@@ -36,18 +36,18 @@ from mulin.project.imports.heard_before import (
 )
 from mulin.project.imports.hotline_times import find_handover_column, parse_handover_time, parse_ticket_deadline
 from mulin.project.imports.journal import ImportJournal
+from mulin.project.imports.location_parser import LocationResolver
 from mulin.project.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
 from mulin.project.imports.questions import ImportDraft, ImportQuestion
 from mulin.project.imports.states import ENDED, ENDED_WORDS, KEEP, NO, SKIP, format_line_numbers, skip_declined_rows
-from mulin.project.imports.whereabouts import LocationResolver
 from mulin.project.spreadsheet import LONGEST_CELL, Sheet, SheetCell, SheetRow
-from mulin.project.spreadsheet.field import EMPTY_WORDS, normalize_heading
 from mulin.project.spreadsheet.fields import VOICES, Mapped
+from mulin.project.spreadsheet.import_field import EMPTY_WORDS, normalize_heading
 
 COMPARED_FIELDS = ("words", "title", "user", "phone", "community", "where", "door")
 _SECONDS = re.compile(r"(?<=\d:\d\d):\d\d(?:\.\d+)?")
 _SCIENTIFIC = re.compile(r"\d(?:\.\d+)?[Ee]\+?\d+")
-_HALF_DAY = re.compile(rf"(?<!\s)\s*(?:{typed.DAY_PART_PATTERN})(?<![ap]m)$")
+_HALF_DAY = re.compile(rf"(?<!\s)\s*(?:{parsing.DAY_PART_PATTERN})(?<![ap]m)$")
 _AFTER_NOON = re.compile(r"(?<![\d:])(?:1[3-9]|2[0-3]|0):\d\d")  # as only a 24-hour clock writes it
 _SECRECY = re.compile(r".{0,4}?(?:是否)?(?:要求|需要)?(?:保密|匿名)(?:要求|标[志记识]|工单)?")
 _NO_SECRET = frozenset({"不保密", "非保密", "无需保密", "不需要", "公开", "实名", "不匿名", *NO, *EMPTY_WORDS})
@@ -68,14 +68,14 @@ def parse_message_time(day: str, time: str, *, twenty_four: bool = False) -> dat
         written = day or time
         return _parse_dated_time(_HALF_DAY.sub("", written) or written, twenty_four=twenty_four) if written else None
     if not _is_time_of_day(time):
-        return typed.parse_typed_datetime(time, twenty_four=twenty_four)
+        return parsing.parse_typed_datetime(time, twenty_four=twenty_four)
     return datetime.combine(
-        typed.parse_typed_date(day), typed.parse_time_of_day(time, twenty_four=twenty_four), tzinfo=typed.ZONE
+        parsing.parse_typed_date(day), parsing.parse_time_of_day(time, twenty_four=twenty_four), tzinfo=parsing.ZONE
     )
 
 
 def _is_time_of_day(text: str) -> bool:
-    return len(text) <= typed.LONGEST and typed.match_time_of_day(typed.normalize_for_parsing(text)) is not None
+    return len(text) <= parsing.LONGEST and parsing.match_time_of_day(parsing.normalize_for_parsing(text)) is not None
 
 
 def _has_24_hour_clock(sheet: Sheet, mapped: Mapped) -> bool:
@@ -92,7 +92,7 @@ def _choose_date_field(day: str, time: str) -> str:
 def _parse_dated_time(text: str, *, twenty_four: bool) -> datetime:
     if _is_time_of_day(text):
         raise Refusal(_("“%(text)s”没有写是哪一天，请像 2026-11-03 这样写。") % {"text": text})
-    return typed.parse_typed_datetime(text, twenty_four=twenty_four)
+    return parsing.parse_typed_datetime(text, twenty_four=twenty_four)
 
 
 def _clean_report_text(text: str) -> str:

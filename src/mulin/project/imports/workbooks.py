@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import list_communities
 from mulin.project.imports import history, staging
 from mulin.project.imports.personal_data import list_pending_uploads

@@ -9,8 +9,8 @@ from urllib.parse import urlsplit
 
 from django.core.exceptions import ImproperlyConfigured
 
-from mulin.project import addresses
-from mulin.project.ready import NotReady
+from mulin.project import address_parsing
+from mulin.project.django_setup import NotReady
 
 PORT = 8000
 LOCAL_ENDINGS = (".lan", ".local", ".internal", ".home.arpa")
@@ -35,7 +35,7 @@ def parse_site_address(typed: str) -> SiteAddress:
     text = unicodedata.normalize("NFKC", typed).replace("。", ".").strip()
     try:
         parts = urlsplit(text if "://" in text else f"//{text}")
-        port, [host] = parts.port, addresses.parse_allowed_hosts(text)
+        port, [host] = parts.port, address_parsing.parse_allowed_hosts(text)
     except (ValueError, ImproperlyConfigured) as bad:
         raise _build_address_error(typed) from bad
     try:

@@ -13,10 +13,10 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from mulin.project import addresses, settings_file, steward
+from mulin.project import address_parsing, create_admin, settings_file
+from mulin.project.django_setup import NotReady, prepare
 from mulin.project.installing.address import SiteAddress, parse_site_address
 from mulin.project.installing.service_files import write_service_files
-from mulin.project.ready import NotReady, prepare
 
 THIS_COMPUTER = "127.0.0.1:8000"
 UNSAVED_VARIABLES = ("MULIN_SETTINGS", "MULIN_TRACEBACK", "MULIN_SOAK", "MULIN_TEST")
@@ -107,7 +107,7 @@ def _merge_settings(args: argparse.Namespace, path: Path, stored: dict[str, str]
         address = parse_site_address(args.address or THIS_COMPUTER)
         hosts = [
             address.origin,
-            *addresses.split_setting_list(values.get("MULIN_HOSTS", "")),
+            *address_parsing.split_setting_list(values.get("MULIN_HOSTS", "")),
         ]  # printed addresses stay valid
         values["MULIN_HOSTS"], values["MULIN_HTTPS"] = ",".join(dict.fromkeys(hosts)), str(int(address.https))
         values["MULIN_BIND"] = os.environ.get("MULIN_BIND") or address.bind
@@ -122,19 +122,19 @@ def _check_database(args: argparse.Namespace, *, had_key: bool) -> tuple[str, st
     from mulin.core.places.actions import clean_place_code, clean_place_name  # noqa: PLC0415
     from mulin.core.places.codes import suggest_place_code  # noqa: PLC0415
     from mulin.core.places.models import Kind, Place  # noqa: PLC0415
-    from mulin.project.backup import unfinished  # noqa: PLC0415
-    from mulin.project.serving import obstacles  # noqa: PLC0415
+    from mulin.project.backup import restore_marker  # noqa: PLC0415
+    from mulin.project.serving import preflight  # noqa: PLC0415
 
-    if unfinished.has_unfinished_restore(settings.HOME):
-        raise NotReady(obstacles.RESTORING)
+    if restore_marker.has_unfinished_restore(settings.HOME):
+        raise NotReady(preflight.RESTORING)
     streets = Place.objects.filter(kind=Kind.STREET).values_list("name", "code")
     if "places_place" in connection.introspection.table_names() and (known := streets.first()):
-        if why := obstacles.find_startup_obstacle() or ("" if had_key else NO_KEY):
+        if why := preflight.find_startup_obstacle() or ("" if had_key else NO_KEY):
             raise NotReady(why)
         if args.street and clean_place_name(args.street) != known[0]:
             raise NotReady(f"这里已经是{known[0]}，什么也没有改。 Another sub-district lives here.")
         return known
-    if why := obstacles.check_unknown_migrations() or ("" if args.street.strip() else NO_NAME):
+    if why := preflight.check_unknown_migrations() or ("" if args.street.strip() else NO_NAME):
         raise NotReady(why)
     name = clean_place_name(args.street)
     return name, clean_place_code(Kind.STREET, args.code or suggest_place_code(name.removesuffix("办事处")))
@@ -144,7 +144,7 @@ def _create_tables() -> None:
     from django.db import connection  # noqa: PLC0415
 
     from mulin.project.demo.build import migrate_database  # noqa: PLC0415
-    from mulin.project.serving.obstacles import count_pending_migrations  # noqa: PLC0415
+    from mulin.project.serving.preflight import count_pending_migrations  # noqa: PLC0415
 
     if not count_pending_migrations():
         return
@@ -161,10 +161,10 @@ def _finish_installation(args: argparse.Namespace, path: Path, name: str, code: 
     from django.urls import reverse  # noqa: PLC0415
     from django.utils import timezone  # noqa: PLC0415
 
-    from mulin.core.access.actions.first_steward import create_first_admin_link  # noqa: PLC0415
+    from mulin.core.access.actions.first_admin import create_first_admin_link  # noqa: PLC0415
 
     with transaction.atomic():
-        street = steward.get_or_create_street(name, code, timezone.now())
+        street = create_admin.get_or_create_street(name, code, timezone.now())
         token = create_first_admin_link(now=timezone.now())
     origin = settings.MULIN_ORIGIN
     said = [f"{street.name}（{street.code}）", f"数据 data      {settings.HOME}", f"设置 settings  {path}"]

@@ -12,11 +12,11 @@ from django.utils.translation import gettext_lazy as _
 from django.views.decorators.cache import never_cache
 from django.views.decorators.debug import sensitive_post_parameters
 
-from mulin.core.access import actions, pending, tokens
-from mulin.core.access.actions.first_steward import PURPOSE, create_first_admin_login, is_first_admin_link_valid
+from mulin.core.access import actions, pending_sign_in, tokens
+from mulin.core.access.actions.first_admin import PURPOSE, create_first_admin_login, is_first_admin_link_valid
 from mulin.core.access.forms import NewPasswordForm
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.submit import get_form_status_code, refusal_as_form_error
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 from mulin.project.checklist.progress import begin_setup
 
 SESSION_KEY = "access.first"
@@ -49,6 +49,6 @@ def create_first_admin(request: Request) -> HttpResponse:
             )
             begin_setup(now=now)
             actions.start_second_factor_setup(login)
-            pending.start_pending_sign_in(request, login, onward=reverse("checklist:steps"), now=now)
+            pending_sign_in.start_pending_sign_in(request, login, onward=reverse("checklist:steps"), now=now)
             return redirect("access:second")
     return render(request, "project/first_steward.html", {"form": form}, status=get_form_status_code(request))

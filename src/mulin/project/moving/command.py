@@ -10,10 +10,10 @@ from pathlib import Path
 from typing import Any
 
 from mulin.core import storage
-from mulin.project.faults import redact_secrets
+from mulin.project.command_errors import redact_secrets
+from mulin.project.django_setup import prepare
 from mulin.project.moving import schemas
 from mulin.project.moving.target import MoveProgress, NotMoved
-from mulin.project.ready import prepare
 
 PROGRESS_BAR_WIDTH = 30
 MIGRATE = ("django", "migrate", "--settings", "mulin.project.settings", "--no-input", "--skip-checks")
@@ -79,10 +79,10 @@ def move_database(url: str, schema: str, *, progress: MoveProgress) -> tuple[int
     NotMoved
         The source is written to or not up to date, the target is not empty, or something arrived otherwise than it was.
     """
-    from mulin.project.moving import places  # noqa: PLC0415 - Django is set up by now
+    from mulin.project.moving import destinations  # noqa: PLC0415 - Django is set up by now
 
-    place = places.build_move_destination(url, schema)
-    with places.freeze_source_database() as still:
+    place = destinations.build_move_destination(url, schema)
+    with destinations.freeze_source_database() as still:
         place.prepare()
         try:
             _run_against_target(

@@ -8,10 +8,10 @@ from mulin.core import storage
 from mulin.core.records.models import Attachment
 from mulin.core.storage.copying import copy_files
 from mulin.core.storage.filesystem import DurableFileSystemStorage
-from mulin.project.moving import places
+from mulin.project.moving import destinations
 from mulin.project.moving.target import MoveProgress, NotMoved
 from mulin.project.server_reports import FOLDER
-from mulin.project.serving import presence
+from mulin.project.serving import peer_checks
 
 ATTACHMENT = re.compile(r"[0-9a-f]{2}/[0-9a-f]{32}\..*")
 
@@ -28,12 +28,12 @@ def move_stored_files(*, into_store: bool, progress: MoveProgress) -> tuple[int,
         raise NotMoved("还没有设对象存储，请先设好 MULIN_S3_*。 No object store is set: give the MULIN_S3_* settings.")
     store, home = storage.get_storage_backend(), DurableFileSystemStorage()
     source, target = (home, store) if into_store else (store, home)
-    if presence.is_store_claimed_by_other():
-        raise NotMoved(presence.OTHER_STREET.format(where=store.describe()))
+    if peer_checks.is_store_claimed_by_other():
+        raise NotMoved(peer_checks.OTHER_STREET.format(where=store.describe()))
     running = NotMoved("睦邻还在运行，请停下服务再搬。 Mulin is running: stop every server first.")
-    if presence.is_any_worker_running():
+    if peer_checks.is_any_worker_running():
         raise running
-    with places.freeze_source_database() as still:
+    with destinations.freeze_source_database() as still:
         wanted = set(Attachment.objects.values_list("path", flat=True))
         names = [
             file.name
@@ -48,5 +48,5 @@ def move_stored_files(*, into_store: bool, progress: MoveProgress) -> tuple[int,
             if ATTACHMENT.fullmatch(file.name) and file.name not in wanted:
                 target.delete(file.name)
         if into_store:
-            presence.claim_object_store()
+            peer_checks.claim_object_store()
     return len(names), source.describe(), target.describe()

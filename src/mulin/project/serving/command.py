@@ -12,8 +12,8 @@ import sys
 from contextlib import suppress
 from typing import Any
 
-from mulin.project.ready import NotReady, prepare
-from mulin.project.serving import sizes, starting, supervisor
+from mulin.project.django_setup import NotReady, prepare
+from mulin.project.serving import sizes, startup, supervisor
 
 DEFAULT_BIND = "127.0.0.1:8000"
 
@@ -84,7 +84,7 @@ def run_serve_command(args: argparse.Namespace) -> int:
         GunicornServer(bind=args.bind, name="mulin", workers=workers, threads=threads, logger_class=logger).run()
         return 0
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))  # the first process of a container has no default for it
-    starting.wait_until_ready(static=True)
+    startup.wait_until_ready(static=True)
     with suppress(OSError):  # the log may lie on a disk that is full
         _print_startup_warnings(args.bind)
     if sys.stdout.isatty():
@@ -100,16 +100,16 @@ def run_work_command(args: argparse.Namespace) -> int:
     """Run the background worker until told to stop."""
     if args.of:
         supervisor.exit_with_parent(args.of)
-    starting.wait_until_ready(static=False)
-    from mulin.core import shared_cache  # noqa: PLC0415
-    from mulin.project.serving import working  # noqa: PLC0415
-    from mulin.project.serving.presence import WorkerPresence  # noqa: PLC0415
+    startup.wait_until_ready(static=False)
+    from mulin.core.db import shared_cache  # noqa: PLC0415
+    from mulin.project.serving import worker  # noqa: PLC0415
+    from mulin.project.serving.peer_checks import WorkerPresence  # noqa: PLC0415
 
     shared_cache.listen_for_drops()
     presence = WorkerPresence()
     if conflict := presence.join():
         sys.stderr.write(f"{conflict}\n")
         return supervisor.STOP_ALL if args.of else 2
-    stop = working.install_stop_handlers()
-    working.run_worker_loop(stop, presence)
+    stop = worker.install_stop_handlers()
+    worker.run_worker_loop(stop, presence)
     return 0

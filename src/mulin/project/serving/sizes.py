@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 
-from mulin.project.ready import NotReady
+from mulin.project.django_setup import NotReady
 
 MAX_DEFAULT_WORKERS = 4
 THREADS = 8

@@ -9,8 +9,8 @@ from typing import Any
 from django.conf import settings
 from gunicorn.app.base import BaseApplication  # type: ignore[import-untyped]
 
-from mulin.core import shared_cache
-from mulin.project.ready import preload_slow_libraries
+from mulin.core.db import shared_cache
+from mulin.project.django_setup import preload_slow_libraries
 from mulin.project.serving.sizes import THREADS
 
 GRACEFUL_TIMEOUT = 30  # seconds in which requests under way may end

@@ -8,11 +8,11 @@ from functools import cache
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.project.spreadsheet import hotline_heads
-from mulin.project.spreadsheet.field import ImportField, normalize_heading, strip_heading_hint
-from mulin.project.spreadsheet.guessing import SheetHeadings
+from mulin.project.spreadsheet import hotline_headings
+from mulin.project.spreadsheet.column_guessing import SheetHeadings
+from mulin.project.spreadsheet.column_owners import FORMER_HOMES, HANDLERS, HIDDEN_SUFFIX, RELATIVES
+from mulin.project.spreadsheet.import_field import ImportField, normalize_heading, strip_heading_hint
 from mulin.project.spreadsheet.table import Sheet
-from mulin.project.spreadsheet.whose import FORMER_HOMES, HANDLERS, HIDDEN_SUFFIX, RELATIVES
 
 LATITUDE = ("纬度", "lat", "latitude", "经纬度", "坐标", "位置坐标", "location")  # or both in one cell
 LONGITUDE = ("经度", "lon", "lng", "longitude")
@@ -113,47 +113,47 @@ FACILITIES: tuple[ImportField, ...] = (
     ImportField("source", _("怎么知道的"), ("怎么知道的", "来源", "source")),
 )
 VOICES: tuple[ImportField, ...] = (
-    ImportField("words", _("说了什么"), hotline_heads.WORDS, required=True, alone=True, others=HANDLERS),
+    ImportField("words", _("说了什么"), hotline_headings.WORDS, required=True, alone=True, others=HANDLERS),
     ImportField("title", _("标题"), ("诉求标题", "工单标题", "留言主题", "标题", "主题", "title")),
     ImportField(
         "day",
         _("哪一天"),
         ("来电日期", "反映日期", "诉求日期", "留言日期", "受理日期", "登记日期", "日期", "哪一天", "day"),
         others=HANDLERS,
-        last_resort=tuple(f"{word}日期" for word in hotline_heads.PASSED_ON),
+        last_resort=tuple(f"{word}日期" for word in hotline_headings.PASSED_ON),
         instead="time",
     ),
     ImportField(
         "time",
         _("什么时候说的"),
-        hotline_heads.TIMES,
+        hotline_headings.TIMES,
         others=HANDLERS,
-        last_resort=tuple(f"{word}时间" for word in hotline_heads.PASSED_ON),
+        last_resort=tuple(f"{word}时间" for word in hotline_headings.PASSED_ON),
         instead="day",
     ),
-    ImportField("user", _("怎么称呼"), hotline_heads.CALLERS, others=HANDLERS),
-    ImportField("phone", _("电话"), hotline_heads.NUMBERS, others=HANDLERS),
+    ImportField("user", _("怎么称呼"), hotline_headings.CALLERS, others=HANDLERS),
+    ImportField("phone", _("电话"), hotline_headings.NUMBERS, others=HANDLERS),
     ImportField(
         "community",
         _("社区或村"),
         ("所属社区", "社区", "村", "社区(村)", "社区名称", "所在社区", "社区或村", "社区代号", "community"),
         may_lack=False,
     ),
-    ImportField("where", _("在哪里"), hotline_heads.SPOTS, numbered=True),
+    ImportField("where", _("在哪里"), hotline_headings.SPOTS, numbered=True),
     ImportField(
         "door",
         _("本人住哪里（没写在哪里时用）"),
         ("门牌", "门牌号", "住址", "家庭住址", "来电人地址", "反映人地址", "联系地址", "本人住哪里", "door"),
         numbered=True,
     ),
-    ImportField("id", _("工单号"), hotline_heads.TICKETS, numbered=True, either=True, last_resort=("序号",)),
+    ImportField("id", _("工单号"), hotline_headings.TICKETS, numbered=True, either=True, last_resort=("序号",)),
     ImportField(
         "category",
         _("类别"),
         ("问题类别", "问题分类", "诉求类别", "诉求分类", "事项分类", "诉求类型", "类别", "分类"),
         either=True,
     ),
-    ImportField("due", _("热线时限"), hotline_heads.DEADLINES, offered=False, either=True),
+    ImportField("due", _("热线时限"), hotline_headings.DEADLINES, offered=False, either=True),
     ImportField("number", _("台账号"), ("台账号",), offered=False),  # a list that was saved here
 )
 _RESIDENT = tuple(  # who is meant; a group on these lists may be a group of helpers

@@ -6,7 +6,7 @@ import re
 import unicodedata
 from collections.abc import Sequence
 
-from mulin.project.spreadsheet.field import normalize_heading
+from mulin.project.spreadsheet.import_field import normalize_heading
 from mulin.project.spreadsheet.table import SheetRow
 
 # (3), 3, 3栏, (7)=(5)-(6), and -3, which is what a spreadsheet makes of a typed (3)

@@ -7,8 +7,8 @@ from collections.abc import Collection, Iterator, Sequence
 
 from django.utils.translation import gettext as _
 
-from mulin.project.collecting import reduce_garbage_collection
-from mulin.project.spreadsheet import entries, heads, text
+from mulin.project.gc_tuning import reduce_garbage_collection
+from mulin.project.spreadsheet import data_rows, headings, text
 from mulin.project.spreadsheet.cells import EMPTY
 from mulin.project.spreadsheet.fields import get_known_headings
 from mulin.project.spreadsheet.grid import MAX_COLUMNS, RawGrid, SheetSource, format_column_letters
@@ -50,9 +50,9 @@ def read_spreadsheet(
     if not grid.lines:
         raise BadTable(_describe_empty_file(found))
     known = get_known_headings()
-    top, below = heads.find_heading_rows(grid, known)
+    top, below = headings.find_heading_rows(grid, known)
     above = grid.lines[:below]
-    lines, left_out, totals, notes = entries.extract_data_rows(grid, slice(top, below), known)
+    lines, left_out, totals, notes = data_rows.extract_data_rows(grid, slice(top, below), known)
     if len(lines) > most_rows or len(grid.lines) >= most_rows + EXTRA_ROWS_ALLOWED:
         raise BadTable(
             _("行数太多，这里一次最多 %(most)s 行。请分成几个文件，或者请管理员用命令导入。") % {"most": most_rows}
@@ -67,7 +67,7 @@ def read_spreadsheet(
     last, overflow = text.join_overflow_cells(grid, above[top:], lines)
     hidden, used = grid.hidden_columns, _find_used_columns(lines)
     del grid
-    names = heads.build_column_names(above[top:], used, hidden)
+    names = headings.build_column_names(above[top:], used, hidden)
     if unseen := [f"“{names[column]}”" for column in sorted(hidden & used)]:
         said = _("这些列在表格里是隐藏的，不选就不读：%(names)s。要读它们，请取消隐藏再来，或者指明哪一列是什么。")
         told.append(said % {"names": "、".join(unseen)})
@@ -77,7 +77,7 @@ def read_spreadsheet(
         tuple(names),
         _normalize_row_widths(lines, len(names), longest),
         (*told, *left_out.values()),
-        "part" in left_out or entries.is_section_title(part.name),
+        "part" in left_out or data_rows.is_section_title(part.name),
         tuple(totals),
         title=" ".join(cell.text for line in above[:-1] for cell in line.cells if cell.text),
         name=part.name,
@@ -128,24 +128,24 @@ def extract_all_cell_texts(data: bytes, *, most_bytes: int = MOST_BYTES) -> Iter
 
 
 def _open_sheets(data: bytes, most_bytes: int) -> list[SheetSource]:
-    from mulin.project.spreadsheet import kinds  # noqa: PLC0415 - its libraries are slow to load
+    from mulin.project.spreadsheet import file_formats  # noqa: PLC0415 - its libraries are slow to load
 
     if len(data) > most_bytes:
         raise BadTable(_("文件太大了，最多 %(most)s MB。请分成几个文件。") % {"most": most_bytes // 1024 // 1024})
     if not data.strip():
         raise BadTable(_("这个文件是空的。"))
-    return kinds.open_spreadsheet(data, MAX_UNPACK_RATIO * most_bytes)
+    return file_formats.open_spreadsheet(data, MAX_UNPACK_RATIO * most_bytes)
 
 
 def _read_sheet_grid(part: SheetSource, most: int) -> RawGrid:
-    from mulin.project.spreadsheet import kinds  # noqa: PLC0415 - its libraries are slow to load
+    from mulin.project.spreadsheet import file_formats  # noqa: PLC0415 - its libraries are slow to load
 
     try:
         return part.grid(most)
     except BadTable:
         raise
-    except kinds.CORRUPT_FILE_ERRORS as error:
-        raise BadTable(kinds.get_damaged_file_message()) from error
+    except file_formats.CORRUPT_FILE_ERRORS as error:
+        raise BadTable(file_formats.get_damaged_file_message()) from error
 
 
 def _choose_sheet(parts: Sequence[SheetSource], name: str) -> tuple[SheetSource, list[str]]:
@@ -159,7 +159,7 @@ def _choose_sheet(parts: Sequence[SheetSource], name: str) -> tuple[SheetSource,
         return chosen, []
     if len(parts) == 1:
         return parts[0], []
-    begun = [(part, _read_sheet_grid(part, heads.HEADING_SEARCH_ROWS)) for part in visible]
+    begun = [(part, _read_sheet_grid(part, headings.HEADING_SEARCH_ROWS)) for part in visible]
     begun = [(part, grid) for part, grid in begun if grid.lines]
     if not begun:
         raise BadTable(_describe_empty_file(parts))
@@ -179,7 +179,7 @@ def _choose_sheet(parts: Sequence[SheetSource], name: str) -> tuple[SheetSource,
 
 def _looks_like_list(grid: RawGrid, known: Collection[str]) -> bool:
     """Return whether a sheet has known column headings with data below them."""
-    found = [heads.count_known_headings(line, known) for line in grid.lines]
+    found = [headings.count_known_headings(line, known) for line in grid.lines]
     return max(found) > 1 and found.index(max(found)) + 1 < len(found)
 
 

@@ -12,9 +12,9 @@ from itertools import islice
 from django.utils.translation import gettext as _
 
 from mulin.project.spreadsheet import cells
-from mulin.project.spreadsheet.field import normalize_heading
 from mulin.project.spreadsheet.fields import VOICES, get_known_headings
 from mulin.project.spreadsheet.grid import MAX_COLUMNS, RawGrid
+from mulin.project.spreadsheet.import_field import normalize_heading
 from mulin.project.spreadsheet.table import BadTable, SheetCell, SheetRow
 
 _SEPARATORS = ",;\t，|"

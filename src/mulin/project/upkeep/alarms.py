@@ -10,7 +10,7 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.records.days import to_local_date
-from mulin.project.upkeep.facts import SystemStatus
+from mulin.project.upkeep.system_status import SystemStatus
 
 Text = str | Promise
 MAX_WORKER_DELAY = timedelta(minutes=10)  # a worker takes a job within a second

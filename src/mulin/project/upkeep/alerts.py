@@ -17,14 +17,15 @@ from django.conf import settings
 from django.db import Error, connections
 from django.utils.translation import gettext as _
 
-from mulin.core import servers, storage
-from mulin.core.notifications import ports, rules
+from mulin.core import storage
+from mulin.core.db import servers
+from mulin.core.notifications import backends, rules
 from mulin.core.notifications.models import Channel
 from mulin.core.records.days import to_local_date
-from mulin.project import addresses, server_reports
+from mulin.project import address_parsing, server_reports
 from mulin.project.upkeep.alarms import list_operator_alarms
-from mulin.project.upkeep.facts import collect_system_status
-from mulin.project.upkeep.owed import list_failed_nightly_jobs
+from mulin.project.upkeep.system_status import collect_system_status
+from mulin.project.upkeep.tasks import list_failed_nightly_jobs
 
 CHECK_INTERVAL_MINUTES = 10  # minutes; the first ones also give a machine that was off the time to catch up
 log = logging.getLogger(__name__)
@@ -34,7 +35,7 @@ def list_alert_recipients() -> list[tuple[Channel, str]]:
     """List the (channel, address) pairs configured in MULIN_ALERT_TO."""
     return [
         (Channel.EMAIL if "@" in to else Channel.SMS, to)
-        for to in addresses.split_setting_list(os.environ.get("MULIN_ALERT_TO", ""))
+        for to in address_parsing.split_setting_list(os.environ.get("MULIN_ALERT_TO", ""))
     ]
 
 
@@ -78,7 +79,7 @@ class AlertSender:
         found = [_("机器的钟突然快了一天以上，请对准。")] if clock_jumped else list_grave_problems(now)
         today, host = to_local_date(now), next(iter(settings.ALLOWED_HOSTS), "")
         for (way, to), trouble in product(list_alert_recipients(), found):
-            port = ports.find_channel_backend(way)
+            port = backends.find_channel_backend(way)
             if port is None or self.sent.get((to, trouble)) == today:
                 continue
             text = f"{host} {trouble}" if way == Channel.EMAIL else trouble  # SMS providers refuse a host name

@@ -12,10 +12,10 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.core.jobs import asking, kinds, queries
+from mulin.core.jobs import kinds, queries, queueing
 from mulin.core.jobs.models import Job, State
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.submit import refusal_as_message
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import (
     Cell,
     ChoiceFilter,
@@ -27,7 +27,7 @@ from mulin.core.workbench import (
     serve_list,
 )
 from mulin.project.upkeep.alarms import list_operator_alarms
-from mulin.project.upkeep.facts import collect_system_status
+from mulin.project.upkeep.system_status import collect_system_status
 
 PAGE_SIZE = 20
 
@@ -85,6 +85,6 @@ def retry_failed_job(request: Request, uuid: UUID) -> HttpResponse:
     """Queue a failed background job to run again."""
     viewer = request.viewer
     with refusal_as_message(request):
-        asking.retry_failed_job(queries.get_job_or_404(uuid, viewer=viewer), by=viewer, now=timezone.now())
+        queueing.retry_failed_job(queries.get_job_or_404(uuid, viewer=viewer), by=viewer, now=timezone.now())
         messages.success(request, _("排上了，马上再做一次。"))
     return redirect("upkeep")

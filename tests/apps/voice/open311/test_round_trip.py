@@ -12,9 +12,9 @@ from django.utils import timezone
 from georeport import GeoReport
 from pytest_django.live_server_helper import LiveServer
 
-from mulin.apps.voice.actions import answering, intake, joining, judging, matters, slips
-from mulin.apps.voice.actions.answering import Photo
+from mulin.apps.voice.actions import evaluations, intake, linking, matters, receipts, unit_actions
 from mulin.apps.voice.actions.categories import set_category
+from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.apps.voice.models import Category, Commitment, Posted, Voice
 from mulin.core.access.models import ApiKey
 from mulin.core.gate import Viewer
@@ -111,18 +111,18 @@ def test_from_a_post_to_the_judged_result(client_of: Make, town: World) -> None:
     [asked] = client.get(f"requests/{number}").valid("service_requests")
     assert asked["description"] == "三幢楼道灯\n二楼到三楼不亮"
     assert asked["agency_responsible"] == "桂花新村物业"
-    answering.make_commitment(
+    unit_actions.make_commitment(
         number=number, what="换灯", due=to_local_date(now) + timedelta(days=2), by=town.unit, now=now
     )
     promise = Commitment.objects.get(matter__thread__number=number)
-    answering.deliver_commitment(
+    unit_actions.deliver_commitment(
         number=number, commitment=promise.uuid, text="换好了", photos=[Photo(photo())], by=town.unit, now=now
     )
     assert client.get(f"requests/{number}").value[0]["status"] == "open"  # done is not solved
     secret = row["service_notice"].split("密码 ")[1][:9]  # she who spoke can judge
-    assert slips.is_receipt_secret_valid(Voice.objects.select_related("thread").get(pk=voice.pk), secret)
+    assert receipts.is_receipt_secret_valid(Voice.objects.select_related("thread").get(pk=voice.pk), secret)
     speaker = Viewer(slips=frozenset({number}))
-    judging.record_evaluation(voice=number, heard=True, solved=True, satisfied=5, how="slip", by=speaker, now=now)
+    evaluations.record_evaluation(voice=number, heard=True, solved=True, satisfied=5, how="slip", by=speaker, now=now)
     [solved] = client.get(f"requests/{number}").valid("service_requests")
     assert (solved["status"], solved["expected_datetime"]) == ("closed", None)
     assert "解决" in solved["status_notes"]
@@ -199,7 +199,7 @@ def test_linked_voices_lead_to_their_matter(client_of: Make, town: World) -> Non
         by=town.worker,
         now=now,
     )
-    joining.link_voice_to_matter(voice=numbers[1], matter=numbers[0], by=town.worker, now=now)
+    linking.link_voice_to_matter(voice=numbers[1], matter=numbers[0], by=town.worker, now=now)
     intake.answer_voice_directly(number=numbers[2], text="已经去看了", by=town.worker, now=now)
     rows = {one["service_request_id"]: one for one in client.get("requests", service_code="green").value}
     assert numbers[0] in rows[numbers[1]]["status_notes"]

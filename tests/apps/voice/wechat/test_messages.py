@@ -9,10 +9,10 @@ import pytest
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.voice.actions import intake, matters, whereabouts
+from mulin.apps.voice.actions import intake, location, matters
 from mulin.apps.voice.models import Correction, Voice, WeChatLink, WeChatMessage
 from mulin.apps.voice.queries import voices
-from mulin.apps.voice.queries.alike import find_similar_items
+from mulin.apps.voice.queries.similar import find_similar_items
 from mulin.core.jobs import running
 from mulin.core.jobs.models import Job
 from mulin.core.notifications.models import Wish
@@ -213,9 +213,7 @@ def test_the_office_hands_on_a_report_without_a_community(world):
     number = Voice.objects.get().thread.number
     with pytest.raises(Refusal, match="请先转给所在的社区或村"):
         matters.open_matter(number=number, by=world.clerk, now=timezone.now(), **wording)
-    whereabouts.transfer_voice_to_community(
-        number=number, community=world.gh, text="", by=world.clerk, now=timezone.now()
-    )
+    location.transfer_voice_to_community(number=number, community=world.gh, text="", by=world.clerk, now=timezone.now())
     assert matters.open_matter(number=number, by=world.worker, now=timezone.now(), **wording).holder == world.committee
 
 

@@ -9,7 +9,7 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.voice.models import Voice
-from mulin.core.notifications import ports
+from mulin.core.notifications import backends
 from mulin.core.notifications.wechat_messages import WeChatEnvelope
 from tests.apps.voice.wechat.stand_in import KEY, TOKEN, Phone, encrypt, sha1
 
@@ -98,4 +98,4 @@ def test_without_settings_nothing_is_there(world, settings, gateway):
 
 def test_a_wrong_key_is_named(settings):
     settings.MULIN_GATEWAYS["MULIN_WECHAT_AES_KEY"] = "short"
-    assert ports.find_gateway_setting_error("wechat")[1] == "MULIN_WECHAT_AES_KEY must be 43 letters and digits."
+    assert backends.find_gateway_setting_error("wechat")[1] == "MULIN_WECHAT_AES_KEY must be 43 letters and digits."

@@ -8,7 +8,7 @@ import pytest
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.voice.actions import intake, slips
+from mulin.apps.voice.actions import intake, receipts
 from mulin.apps.voice.models import Voice, WeChatLink, WeChatMessage
 from mulin.core.access import actions as access
 from mulin.core.access.models import Card
@@ -113,7 +113,7 @@ def test_a_receipt_opens_only_itself_until_it_is_reissued(world, api, slip):
     phone.sign_in(api)
     assert (opens(phone, slip), is_in(phone)) == (True, False)
     later = timezone.now() + timedelta(minutes=1)
-    slips.issue_receipts_for_printing(numbers=[slip.voice.thread.number], by=world.worker, now=later, key="new")
+    receipts.issue_receipts_for_printing(numbers=[slip.voice.thread.number], by=world.worker, now=later, key="new")
     phone.sign_in(api)
     assert not opens(phone, slip)
     thief.link(api)

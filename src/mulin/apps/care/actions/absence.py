@@ -8,7 +8,7 @@ from django.db import transaction
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import notices, visits
-from mulin.apps.care.actions.needing import CARE_PERMISSION
+from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.actions.pairing import close_pair, lock_pair
 from mulin.apps.care.models import OPEN, Helper, Pair, Visit
 from mulin.apps.care.queries.stand_ins import list_stand_in_candidates

@@ -11,7 +11,7 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.care.actions.acts import KIND, care_transaction
+from mulin.apps.care.actions.care_thread import KIND, care_transaction
 from mulin.apps.care.models import Emergency
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import RoleGrant

@@ -9,12 +9,12 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import notices
-from mulin.apps.care.actions.needing import CARE_PERMISSION
+from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.models import Assessment, FollowUp, Pair, Visit
 from mulin.apps.care.models.follow_ups import CONSEQUENTIAL
 from mulin.apps.care.policies import TRUST
 from mulin.apps.care.rules.codes import DANGER, FOLLOW_UP_OUTCOMES, NOT_MET
-from mulin.apps.care.rules.people import get_actor_uuid, is_actor_among
+from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among
 from mulin.core import gate
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login, RoleGrant

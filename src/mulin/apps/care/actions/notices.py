@@ -13,11 +13,11 @@ from django.utils.translation import override
 
 from mulin.apps.care.models import Pair, Visit
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.language import format_short_date
-from mulin.core.notifications import appointments, direct, personal, retracting
+from mulin.core.i18n.language import format_short_date
+from mulin.core.notifications import appointments, direct_recipients, private_notices, retracting
 from mulin.core.notifications.appointments import AppointmentSubject, DateChange, DateChangeNotice
 from mulin.core.notifications.date_wording import DateWordingStyle, Phrase, Slot
-from mulin.core.notifications.personal import PersonalNote
+from mulin.core.notifications.private_notices import PersonalNote
 from mulin.core.records.days import ZONE, end_of_day, to_local_date
 
 AWAY = "care.away"
@@ -43,7 +43,7 @@ TO_HELPER = DateWordingStyle(
 
 def build_notice_reference(row: Pair | Visit) -> str:
     """Return the reference under which notifications about a pair or a visit are filed."""
-    return personal.format_arrangement_reference("BF", row.uuid)
+    return private_notices.format_arrangement_reference("BF", row.uuid)
 
 
 def _get_pair_names(pair: Pair) -> dict[str, str]:
@@ -64,7 +64,7 @@ def _build_notes_for_both_sides(row: Pair | Visit, to_home: str, to_helper: str)
 def withdraw_pending_notices(rows: Iterable[Pair | Visit], now: datetime) -> None:
     """Withdraw the unsent notifications and appointment reminders about these pairs or visits."""
     references = {build_notice_reference(row): isinstance(row, Visit) for row in rows}
-    personal.withdraw_pending_notes(list(references), now=now)
+    private_notices.withdraw_pending_notes(list(references), now=now)
     if visits := [reference for reference, is_visit in references.items() if is_visit]:
         appointments.cancel_pending_date_messages(visits, now=now)
 
@@ -78,7 +78,7 @@ def _announce_visits(visits: Iterable[Visit], by: Viewer, now: datetime, *, on: 
             change = DateChange("visit", None, slot) if on else DateChange("visit", slot, None)
             notices.append(
                 DateChangeNotice(
-                    direct.build_person_addressee(person),
+                    direct_recipients.build_person_addressee(person),
                     AppointmentSubject(build_notice_reference(visit), style),
                     change,
                 )
@@ -93,7 +93,7 @@ def notify_visits_called_off(visits: Iterable[Visit], now: datetime) -> None:
 
 def record_told_in_person(pair: Pair, by: Viewer, now: datetime) -> None:
     """Record that a worker personally gave both sides the news about their pair."""
-    personal.mark_told_by_worker([build_notice_reference(pair)], by=by, now=now)
+    private_notices.mark_told_by_worker([build_notice_reference(pair)], by=by, now=now)
 
 
 def notify_pairs_begun(pairs: Sequence[Pair], now: datetime) -> None:
@@ -110,7 +110,7 @@ def notify_pairs_begun(pairs: Sequence[Pair], now: datetime) -> None:
                 notes += _build_notes_for_both_sides(
                     pair, _("以后由%(helper)s来看您，来以前会先约时间。"), _("您和%(name)s结对了，请约个时间去。")
                 )
-    personal.queue_personal_notes(notes, now=now)
+    private_notices.queue_personal_notes(notes, now=now)
 
 
 def notify_pair_ended(pair: Pair, now: datetime) -> None:
@@ -129,14 +129,14 @@ def notify_pair_ended(pair: Pair, now: datetime) -> None:
                 _("%(helper)s以后不来了，约过的走访也取消了。有事请找社区。"),
                 _("%(name)s家不用再去了，约过的走访也取消了。社工会跟您细说，谢谢您这些日子的照应。"),
             )
-    personal.queue_personal_notes(notes, now=now)
+    private_notices.queue_personal_notes(notes, now=now)
 
 
 def notify_stand_in_ended(pair: Pair, now: datetime) -> None:
     """Tell both sides that a stand-in's period is over."""
     withdraw_pending_notices([pair], now)
     with override("zh-hans"):
-        personal.queue_personal_notes(
+        private_notices.queue_personal_notes(
             _build_notes_for_both_sides(
                 pair, _("%(helper)s替班结束了。"), _("%(name)s家的替班结束了，不用再去，谢谢您。")
             ),
@@ -148,7 +148,7 @@ def notify_pair_resumed(pair: Pair, now: datetime) -> None:
     """The pair goes on after a mistake, a pause or an absence. An absence that lasts is said again."""
     withdraw_pending_notices([pair], now)
     with override("zh-hans"):
-        personal.queue_personal_notes(
+        private_notices.queue_personal_notes(
             _build_notes_for_both_sides(pair, _("%(helper)s照旧来看您。"), _("您和%(name)s的结对照旧，请接着去。")),
             now=now,
         )
@@ -179,7 +179,7 @@ def notify_pair_not_resumed(pair: Pair, stayed: str, now: datetime) -> None:
     who = next(person.name for person in people if str(person.uuid) == stayed)
     with override("zh-hans"):
         text = _("社区登记错了，%(who)s一直住在这里，对不起。%(helper)s和%(name)s的结对没能接上，有事请找社区。")
-    personal.queue_personal_notes(
+    private_notices.queue_personal_notes(
         [
             PersonalNote(person, build_notice_reference(pair), text % (_get_pair_names(pair) | {"who": who}))
             for person in people
@@ -197,9 +197,9 @@ def notify_helper_absence(pair: Pair, now: datetime, *, changed: bool = False) -
         facts = _get_pair_names(pair) | {"first": format_short_date(first), "last": format_short_date(last)}
         text = _("%(helper)s%(first)s到%(last)s请假，这些天有事请找社区。") % facts
         if changed:
-            personal.withdraw_pending_notes([build_notice_reference(pair)], now=now, kind=AWAY)
+            private_notices.withdraw_pending_notes([build_notice_reference(pair)], now=now, kind=AWAY)
             text = _("请假的日子改了：%(news)s") % {"news": text}
-    personal.queue_personal_notes(
+    private_notices.queue_personal_notes(
         [PersonalNote(pair.person, build_notice_reference(pair), text, kind=AWAY, until=end_of_day(last))], now=now
     )
 
@@ -209,14 +209,14 @@ def notify_visits_paused(pair: Pair, now: datetime) -> None:
     withdraw_pending_notices([pair], now)
     with override("zh-hans"):
         text = _("%(name)s这些天不在家，走访先停一停，约过的也取消了。恢复的时候社区会告诉您。")
-        personal.queue_personal_notes(_build_notes_for_both_sides(pair, "", text), now=now)
+        private_notices.queue_personal_notes(_build_notes_for_both_sides(pair, "", text), now=now)
 
 
 def notify_visits_planned(visits: Sequence[Visit], by: Viewer, now: datetime, *, rung: bool = False) -> None:
     """Announce planned visits to both sides; with `rung` a worker just agreed them by phone, so nobody is called."""
     _announce_visits(visits, by, now, on=True)
     if rung:
-        personal.mark_calls_as_made([build_notice_reference(visit) for visit in visits], by_ref=by.ref, now=now)
+        private_notices.mark_calls_as_made([build_notice_reference(visit) for visit in visits], by_ref=by.ref, now=now)
 
 
 def notify_visit_cancelled(visit: Visit, by: Viewer, now: datetime) -> None:
@@ -227,7 +227,7 @@ def notify_visit_cancelled(visit: Visit, by: Viewer, now: datetime) -> None:
 def notify_visit_denied(visit: Visit, now: datetime) -> None:
     """Tell a helper that a visit could not be confirmed."""
     with override("zh-hans"):
-        personal.queue_personal_notes(
+        private_notices.queue_personal_notes(
             _build_notes_for_both_sides(visit, "", _("%(when)s 去%(name)s家的走访没有核实上，社工会来问您。")), now=now
         )
 
@@ -235,7 +235,7 @@ def notify_visit_denied(visit: Visit, now: datetime) -> None:
 def notify_visit_reassigned(visit: Visit, now: datetime) -> None:
     """Tell a helper that a visit recorded under the wrong name was corrected."""
     with override("zh-hans"):
-        personal.queue_personal_notes(
+        private_notices.queue_personal_notes(
             _build_notes_for_both_sides(visit, "", _("%(when)s 的走访记错了人，已经改正，时间照改好的重新算。")),
             now=now,
         )
@@ -244,7 +244,7 @@ def notify_visit_reassigned(visit: Visit, now: datetime) -> None:
 def notify_follow_up_done(visit: Visit, now: datetime) -> None:
     """Tell a helper that the problem reported on a visit was dealt with."""
     with override("zh-hans"):
-        personal.queue_personal_notes(
+        private_notices.queue_personal_notes(
             _build_notes_for_both_sides(visit, "", _("您说的%(name)s家的情况，社区已经去办了，谢谢您。")), now=now
         )
 
@@ -253,6 +253,6 @@ def notify_partner_erased(pair: Pair, person: int, now: datetime) -> None:
     """Tell the remaining side that a pair has ended, without naming the person whose data is being erased."""
     with override("zh-hans"):
         text = _("您有一对结对结束了，约过的走访也取消了。不清楚是哪一对，请问社区。")
-        personal.queue_personal_notes(
+        private_notices.queue_personal_notes(
             [note for note in _build_notes_for_both_sides(pair, text, text) if note.person.pk != person], now=now
         )

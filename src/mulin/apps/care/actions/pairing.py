@@ -14,14 +14,14 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import follow_ups, notices
-from mulin.apps.care.actions.acts import care_transaction, suppress_small_count
-from mulin.apps.care.actions.needing import CARE_PERMISSION
+from mulin.apps.care.actions.assessments import CARE_PERMISSION
+from mulin.apps.care.actions.care_thread import care_transaction, suppress_small_count
 from mulin.apps.care.models import OPEN, Assessment, FollowUp, Helper, Pair, Run, Visit
 from mulin.apps.care.queries.matching import compute_pairing_proposal, list_barred_pairings
+from mulin.apps.care.rules.capacity import ReadyPair, list_pairs_within_capacity
 from mulin.apps.care.rules.due import compute_first_visit_due
-from mulin.apps.care.rules.people import is_actor_among
+from mulin.apps.care.rules.participants import is_actor_among
 from mulin.apps.care.rules.proposal import PairingProposal, parse_proposal
-from mulin.apps.care.rules.room import ReadyPair, list_pairs_within_capacity
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.permission import require_permission_at

@@ -9,13 +9,13 @@ from datetime import date, datetime, timedelta
 from django.db import transaction
 from django.utils.translation import gettext as _
 
-from mulin.apps.care.actions.needing import CARE_PERMISSION
+from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.models import Round, Stop
 from mulin.core.access.grid_workers import list_grid_worker_candidates
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.actions import clean_place_name
-from mulin.core.places.normal import build_natural_sort_key
+from mulin.core.places.normalization import build_natural_sort_key
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import idempotency

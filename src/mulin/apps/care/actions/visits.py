@@ -10,13 +10,13 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import follow_ups, notices
-from mulin.apps.care.actions.needing import CARE_PERMISSION
+from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.actions.pairing import HELPER, lock_pair, require_pair_side
 from mulin.apps.care.models import Assessment, FollowUp, Pair, Visit
 from mulin.apps.care.queries.due import select_paused_assessments
 from mulin.apps.care.rules.codes import NEEDS, NOT_MET, OUTCOMES
 from mulin.apps.care.rules.due import FIRST_DAYS, compute_first_visit_due, compute_next_visit_due
-from mulin.apps.care.rules.people import get_actor_uuid, is_actor_among
+from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among
 from mulin.core.events import HelpConfirmed, HelpGiven, HelpReviewed, VisitDenied, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import availability

@@ -8,10 +8,10 @@ from django.db import transaction
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import follow_ups, notices
-from mulin.apps.care.actions.needing import CARE_PERMISSION
+from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.actions.visits import require_no_overlapping_visit, update_next_visit_due
 from mulin.apps.care.models import Assessment, Ban, FollowUp, Helper, Pair, Visit
-from mulin.apps.care.rules.people import get_actor_uuid, is_actor_among
+from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among
 from mulin.apps.care.typed_days import update_visit_times
 from mulin.core import gate
 from mulin.core.access.actions.wrong_person import record_person_correction

@@ -12,16 +12,16 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import absence
-from mulin.apps.care.actions.needing import CARE_PERMISSION
-from mulin.apps.care.desk.subjects import build_pair_subject, build_person_subject
+from mulin.apps.care.actions.assessments import CARE_PERMISSION
+from mulin.apps.care.desk.action_subjects import build_pair_subject, build_person_subject
 from mulin.apps.care.forms.visits import AbsenceForm, StandInForm
 from mulin.apps.care.models import OPEN, Helper, Pair
 from mulin.apps.care.queries.proposals import round_up_to_minutes
 from mulin.apps.care.queries.stand_ins import StandInCandidate, list_stand_in_candidates
 from mulin.core import gate
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_action
 
 ROWS = 12

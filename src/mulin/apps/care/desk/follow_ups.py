@@ -13,11 +13,11 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.care.actions import follow_ups, outcomes, visits
-from mulin.apps.care.actions.needing import CARE_PERMISSION
+from mulin.apps.care.actions import follow_up_outcomes, follow_ups, visits
+from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.actions.wrong_person import reassign_visit
+from mulin.apps.care.desk.action_subjects import build_pair_subject, format_pair_title, log_care_access
 from mulin.apps.care.desk.pairs import list_follow_up_history
-from mulin.apps.care.desk.subjects import build_pair_subject, format_pair_title, log_care_access
 from mulin.apps.care.forms.visits import (
     DeathForm,
     FollowUpResultForm,
@@ -28,8 +28,8 @@ from mulin.apps.care.forms.visits import (
 from mulin.apps.care.models import URGENT, FollowUp, Visit
 from mulin.core import gate
 from mulin.core.access.person_lookup import resolve_person_field
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, serve_action, serve_record
 
 Result = FollowUp.Result
@@ -41,7 +41,7 @@ def _save_follow_up_result(request: Request, row: FollowUp, now: datetime, form:
     if result in {Result.HOSPITAL, Result.DIED}:
         return reverse("care:follow_up", args=[row.uuid], query={"do": result})
     if result in {Result.MISSING, Result.ESCALATED}:
-        again = outcomes.report_resident_missing(row=row, escalate=result == Result.ESCALATED, by=by, now=now)
+        again = follow_up_outcomes.report_resident_missing(row=row, escalate=result == Result.ESCALATED, by=by, now=now)
         said = _("已登记。这项待办仍是紧急的；再找不到就会上报。")
         if again.kind == FollowUp.Kind.MISSING:
             said = _("已上报，请马上打电话告诉%(name)s。") % {
@@ -60,11 +60,11 @@ def _build_follow_up_actions(request: Request, row: FollowUp, now: datetime) -> 
     is_open, pair_url = free and row.done_at is None, reverse("care:pair", args=[row.pair.uuid])
 
     def report_hospital(form: PauseVisitsForm) -> str:
-        outcomes.report_resident_in_hospital(row=row, by=by, now=now, **form.cleaned_data)
+        follow_up_outcomes.report_resident_in_hospital(row=row, by=by, now=now, **form.cleaned_data)
         return pair_url
 
     def report_death(form: DeathForm) -> str:
-        outcomes.report_resident_death(row=row, by=by, now=now, **form.cleaned_data)
+        follow_up_outcomes.report_resident_death(row=row, by=by, now=now, **form.cleaned_data)
         return reverse("people:person", args=[row.pair.person.uuid])
 
     actions = {

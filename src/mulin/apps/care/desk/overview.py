@@ -12,18 +12,18 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
-from mulin.apps.care.desk import rolls
-from mulin.apps.care.desk.subjects import log_care_access
+from mulin.apps.care.desk import lists
+from mulin.apps.care.desk.action_subjects import log_care_access
 from mulin.apps.care.models import Assessment, Pair
-from mulin.apps.care.queries import near, pairs, week
+from mulin.apps.care.queries import contacts, pairs, weekly_visits
 from mulin.apps.care.queries.due import list_at_risk_reasons
 from mulin.apps.care.rules.codes import RISKS
 from mulin.apps.care.table import export_household_rows
-from mulin.core.exports import Disclosure, iter_column_uuids
+from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Cell,
     ChoiceFilter,
@@ -97,20 +97,20 @@ def _build_export_disclosure(rows: QuerySet[Any]) -> Disclosure:
 
 
 def _list_work_queues(viewer: Viewer, counts: pairs.PairCounts, now: datetime) -> list[tuple[str, int, str]]:
-    to_confirm, slips = week.count_pending_visits(viewer, now)
+    to_confirm, slips = weekly_visits.count_pending_visits(viewer, now)
     return [
         (_("待安排走访"), counts.due, reverse("care:week")),
         (_("待录入回条"), slips, reverse("care:slips")),
         (_("待核实走访"), to_confirm, reverse("care:confirming")),
         (_("待登记意见"), counts.asked, reverse("care:answers")),
-        (_("待回电"), near.select_open_contact_requests(viewer).count(), reverse("care:asks")),
+        (_("待回电"), contacts.select_open_contact_requests(viewer).count(), reverse("care:asks")),
     ]
 
 
 @declare_page_access(verb=pairs.CARE_PERMISSION)
 def show_care_overview(request: Request) -> HttpResponse:
     """Show one of the staff lists of pairs, logging access to each listed resident's needs."""
-    if sister := {"helpers": rolls.list_helpers, "visits": rolls.list_visits}.get(request.GET.get("list", "")):
+    if sister := {"helpers": lists.list_helpers, "visits": lists.list_visits}.get(request.GET.get("list", "")):
         return sister(request)  # they were exported from here before they had pages
     viewer, now = request.viewer, timezone.now()
     today, which = to_local_date(now), request.GET.get("show", "")
@@ -147,7 +147,7 @@ def show_care_overview(request: Request) -> HttpResponse:
         filters=[
             SearchFilter(_("姓名或门牌"), names),
             ChoiceFilter("risk", _("关注等级"), RISKS.items(), apply=_filter_by_risk),
-            *rolls.build_place_filters(viewer, "person__place_path"),
+            *lists.build_place_filters(viewer, "person__place_path"),
             grids.build_filter(),
         ],
         columns=[*columns[:2], grids.build_column(lambda line: line.row.person.place_path), *columns[2:]],
@@ -158,6 +158,6 @@ def show_care_overview(request: Request) -> HttpResponse:
     )
     context = {
         "piles": _list_work_queues(viewer, counts, now),
-        "opened": near.select_emergencies_to_review(viewer).count(),
+        "opened": contacts.select_emergencies_to_review(viewer).count(),
     }
     return serve_list(request, listing, "care/desk.html", context)

@@ -18,22 +18,22 @@ from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
 from mulin.apps.care import paper
-from mulin.apps.care.actions import resuming, visits
+from mulin.apps.care.actions import pair_resuming, visits
 from mulin.apps.care.actions.pairing import HELPER, HOME
+from mulin.apps.care.desk.action_subjects import build_overview_link, format_pair_title, log_care_access
+from mulin.apps.care.desk.lists import describe_visit_state
 from mulin.apps.care.desk.people import build_pause_actions
-from mulin.apps.care.desk.rolls import describe_visit_state
-from mulin.apps.care.desk.subjects import build_overview_link, format_pair_title, log_care_access
 from mulin.apps.care.forms.visits import PairSideForm, PlanVisitForm, VisitForm, VisitOutcomeForm
 from mulin.apps.care.models import URGENT, Assessment, FollowUp, Pair, Visit
 from mulin.apps.care.queries.due import filter_pairs_owing_visit
 from mulin.apps.care.queries.pairs import CARE_PERMISSION, RUNNING, load_current_assessments
 from mulin.apps.care.rules.codes import NEEDS, TIPS, list_code_labels
-from mulin.apps.care.views.doing import dispatch_pair_button, flash_visit_planned
+from mulin.apps.care.views.pair_buttons import dispatch_pair_button, flash_visit_planned
 from mulin.core import gate
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.records import way_back
+from mulin.core.records import undo_window
 from mulin.core.records.days import to_local_date
-from mulin.core.submit import refusal_as_message
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import Action, Link, Record, TimelineItem, build_due_cell, serve_record
 
 VISITS = 12
@@ -101,7 +101,7 @@ def _build_pair_actions(request: Request, row: Pair, stands: Assessment | None, 
     of_visit = partial(button, form=partial(VisitForm, initial=visit), in_menu=False, intro="care/visit.html")
     either, back_until = (
         partial(PairSideForm, sides=sides),
-        way_back.find_undo_deadline(resuming.find_voluntary_end_time(row), now),
+        undo_window.find_undo_deadline(pair_resuming.find_voluntary_end_time(row), now),
     )
     planning = Action(
         _("安排走访"),

@@ -16,24 +16,24 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.care import paper
-from mulin.apps.care.actions import leaving, needing, outcomes
+from mulin.apps.care.actions import assessments, follow_up_outcomes, pair_ending
 from mulin.apps.care.desk.absence import build_absence_actions
-from mulin.apps.care.desk.subjects import build_overview_link, format_pair_title, log_care_access
-from mulin.apps.care.forms.needing import CONSENT_WORDING, AssessmentForm, HelperOfferForm, build_form_initial
+from mulin.apps.care.desk.action_subjects import build_overview_link, format_pair_title, log_care_access
+from mulin.apps.care.forms.assessments import CONSENT_WORDING, AssessmentForm, HelperOfferForm, build_form_initial
 from mulin.apps.care.forms.visits import PauseVisitsForm
 from mulin.apps.care.models import OPEN, Assessment, Ban, Helper, Pair
-from mulin.apps.care.queries.mine import list_current_helpers
-from mulin.apps.care.queries.near import list_nearest_contacts
+from mulin.apps.care.queries.contacts import list_nearest_contacts
+from mulin.apps.care.queries.my_care import list_current_helpers
 from mulin.apps.care.rules.codes import NEEDS, SLOTS, TIPS, list_code_labels
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person, Purpose
 from mulin.core.people.queries import has_consented
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_action, serve_record
 
-CARE_PERMISSION = needing.CARE_PERMISSION
+CARE_PERMISSION = assessments.CARE_PERMISSION
 
 
 def _get_viewer_and_resident(request: Request, uuid: UUID) -> tuple[Viewer, Person]:
@@ -50,14 +50,14 @@ def build_pause_actions(request: Request, row: Person, stands: Assessment | None
     return {
         "pause": Action(
             _("延长暂停") if paused else _("暂停走访"),
-            lambda form: outcomes.pause_visits(person=row, by=by, now=now, **form.cleaned_data),
+            lambda form: follow_up_outcomes.pause_visits(person=row, by=by, now=now, **form.cleaned_data),
             partial(PauseVisitsForm, initial={"until": to_local_date(now) + timedelta(days=7)}),
             offered=stands is not None and row.left_on is None,
             note=_("走访暂停，已安排的取消。帮扶人只得知本人不在家。到期会提醒询问是否恢复走访。"),
         ),
         "resume": Action(
             _("恢复走访"),
-            lambda _form: outcomes.resume_visits(person=row, by=by, now=now),
+            lambda _form: follow_up_outcomes.resume_visits(person=row, by=by, now=now),
             offered=paused,
             note=_("双方都会收到通知，三天以内要走访一次。情况有变的，请重新评估。"),
             success=_("已恢复走访。"),
@@ -78,7 +78,7 @@ def build_need_actions(request: Request, row: Person, stands: Assessment | None)
 
     def assess(form: AssessmentForm) -> None:
         wording = str(CONSENT_WORDING) if form.cleaned_data.get("agreed") else ""
-        needing.record_assessment(person=row, said=form.said(), wording=wording, by=by, now=now)
+        assessments.record_assessment(person=row, said=form.said(), wording=wording, by=by, now=now)
 
     return {
         "assess": Action(
@@ -94,7 +94,7 @@ def build_need_actions(request: Request, row: Person, stands: Assessment | None)
         **build_pause_actions(request, row, stands),
         "manages": Action(
             _("结束帮扶"),
-            lambda _form: leaving.record_help_not_needed(person=row, by=by, now=now),
+            lambda _form: pair_ending.record_help_not_needed(person=row, by=by, now=now),
             offered=stands is not None and row.left_on is None,
             note=_("结对都结束，已安排的走访取消，双方都会收到通知。不能撤回，以后需要时重新登记。"),
         ),
@@ -105,7 +105,7 @@ def _build_helper_actions(request: Request, row: Person, helper: Helper | None) 
     by, now = request.viewer, timezone.now()
 
     def leave(_form: object) -> str:
-        run = leaving.retire_helper(
+        run = pair_ending.retire_helper(
             helper=gate.get_visible_or_404(Helper.objects.all(), by, "read", person=row), by=by, now=now
         )
         messages.success(request, _("已退出，下面是接替方案。") if run else _("已保存。"))
@@ -115,7 +115,7 @@ def _build_helper_actions(request: Request, row: Person, helper: Helper | None) 
     return {
         "enlist": Action(
             _("编辑帮扶人登记") if helper else _("登记为帮扶人"),
-            lambda form: needing.enlist_helper(person=row, said=form.said(), by=by, now=now, **form.face()),
+            lambda form: assessments.enlist_helper(person=row, said=form.said(), by=by, now=now, **form.face()),
             partial(HelperOfferForm, initial=typed),
             offered=row.left_on is None,
             note=_("生成结对方案时会考虑这位帮扶人。照片只给结对的居民看。"),

@@ -18,27 +18,27 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
 from mulin.apps.care.actions import rounds as actions
-from mulin.apps.care.actions.needing import CARE_PERMISSION
+from mulin.apps.care.actions.assessments import CARE_PERMISSION
+from mulin.apps.care.desk.action_subjects import log_care_access
 from mulin.apps.care.desk.people import build_need_actions
 from mulin.apps.care.desk.rounds import TITLE, build_create_round_action
-from mulin.apps.care.desk.subjects import log_care_access
 from mulin.apps.care.forms.rounds import RoundForm, StopOutcomeForm
 from mulin.apps.care.models import OPEN, Assessment, Pair, Round, Stop
 from mulin.apps.care.queries.pairs import load_current_assessments
 from mulin.apps.care.queries.rounds import DONE, SETTLED, select_stops
-from mulin.core import gate, typed
+from mulin.core import gate, parsing
+from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.access.grid_workers import list_grid_worker_candidates
-from mulin.core.access.naming import get_public_actor_names
-from mulin.core.exports import Disclosure, iter_column_uuids, render_printout
+from mulin.core.exports.disclosure import Disclosure, iter_column_uuids, render_printout
 from mulin.core.gate import Viewer
-from mulin.core.language import format_short_date
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.people.calling import build_call_cell
+from mulin.core.i18n.language import format_short_date
+from mulin.core.people.call_button import build_call_cell
 from mulin.core.people.facts import load_fact_values
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.queries import get_community_title
 from mulin.core.records.days import to_local_date
-from mulin.core.submit import refusal_as_message
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import (
     Action,
     ActionSubject,
@@ -195,7 +195,7 @@ def _build_bulk_outcome_action(row: Round, viewer: Viewer, today: date, stops: l
 
 def _submit_stop_outcome(request: Request, stops: QuerySet[Stop]) -> HttpResponse:
     query = request.GET.copy()
-    wanted, outcome = typed.parse_uuid(query.pop("stop")[-1]), query.pop("outcome", [""])[-1]
+    wanted, outcome = parsing.parse_uuid(query.pop("stop")[-1]), query.pop("outcome", [""])[-1]
     stop = stops.filter(uuid=wanted).first() if wanted else None
     if stop is None:
         messages.warning(request, _("这一位已经不在名单里了。"))
@@ -211,7 +211,7 @@ def _submit_stop_outcome(request: Request, stops: QuerySet[Stop]) -> HttpRespons
 
 
 def _serve_assessment(request: Request, row: Round, stops: QuerySet[Stop]) -> HttpResponse:
-    wanted = typed.parse_uuid(request.GET["assess"])
+    wanted = parsing.parse_uuid(request.GET["assess"])
     if wanted is None:
         raise Http404
     person = gate.get_visible_or_404(stops, request.viewer, "read", uuid=wanted).person

@@ -18,24 +18,24 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.care.actions import rounds as actions
-from mulin.apps.care.actions.needing import CARE_PERMISSION
-from mulin.apps.care.desk.rolls import build_place_filters
-from mulin.apps.care.desk.subjects import log_care_access
+from mulin.apps.care.actions.assessments import CARE_PERMISSION
+from mulin.apps.care.desk.action_subjects import log_care_access
+from mulin.apps.care.desk.lists import build_place_filters
 from mulin.apps.care.forms.rounds import RoundForm
 from mulin.apps.care.models import Round
 from mulin.apps.care.queries.rounds import DONE, select_open_stops, select_stops
-from mulin.core import gate, typed
+from mulin.core import gate, parsing
+from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.access.grid_workers import list_grid_worker_candidates
-from mulin.core.access.naming import get_public_actor_names
-from mulin.core.exports import NOBODY
+from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.language import format_short_date
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.i18n.language import format_short_date
 from mulin.core.people.list_query import ResidentQuery
 from mulin.core.people.models import Person
 from mulin.core.places.grids import GridMap
 from mulin.core.places.queries import get_community_path, get_community_title
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
     ActionSubject,
@@ -99,7 +99,7 @@ def start_round(request: Request, kind: str) -> HttpResponse:
     if kind not in Round.Kind.values:
         raise Http404
     viewer, query = request.viewer, request.GET.copy()
-    ticked = [typed.parse_uuid(text) for text in query.pop("id", [])]
+    ticked = [parsing.parse_uuid(text) for text in query.pop("id", [])]
     for name in ("do", "page"):
         query.pop(name, None)
     back, asked = reverse("people:list", query=query), ResidentQuery(request, timezone.now())

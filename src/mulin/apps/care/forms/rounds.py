@@ -9,7 +9,7 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.care.actions.rounds import LONGEST_TITLE
-from mulin.core.fields import DayField, TokenForm
+from mulin.core.forms.fields import DayField, TokenForm
 from mulin.core.workbench.action_pages import Text
 
 

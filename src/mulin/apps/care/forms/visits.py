@@ -10,7 +10,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.care.models import URGENT, FollowUp
 from mulin.apps.care.models.follow_ups import CONSEQUENTIAL
 from mulin.apps.care.rules.codes import NEEDS, OUTCOMES, split_codes
-from mulin.core.fields import DayField, MomentField
+from mulin.core.forms.fields import DayField, MomentField
 
 MINUTES = [(30, _("半小时")), (60, _("一小时")), (90, _("一个半小时")), (120, _("两小时"))]
 

@@ -1,8 +1,8 @@
 """Models of `care`."""
 
+from mulin.apps.care.models.assessments import Assessment, Ban, Helper
+from mulin.apps.care.models.contacts import Ask, Contact, Emergency
 from mulin.apps.care.models.follow_ups import URGENT, FollowUp
-from mulin.apps.care.models.near import Ask, Contact, Emergency
-from mulin.apps.care.models.needing import Assessment, Ban, Helper
 from mulin.apps.care.models.pairing import OPEN, Pair, Run
 from mulin.apps.care.models.rounds import Round, Stop
 from mulin.apps.care.models.visits import Visit

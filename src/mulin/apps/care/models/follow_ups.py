@@ -49,5 +49,5 @@ class FollowUp(models.Model):
 
 
 URGENT = (FollowUp.Kind.DANGER, FollowUp.Kind.NOT_MET, FollowUp.Kind.MISSING, FollowUp.Kind.LEFT_OPEN)
-# Results from which something follows; `actions.outcomes` records them.
+# Results from which something follows; `actions.follow_up_outcomes` records them.
 CONSEQUENTIAL = (FollowUp.Result.MISSING, FollowUp.Result.ESCALATED, FollowUp.Result.HOSPITAL, FollowUp.Result.DIED)

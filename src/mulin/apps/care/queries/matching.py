@@ -8,11 +8,11 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from mulin.apps.care.models import OPEN, Assessment, Ban, Helper, Pair
-from mulin.apps.care.queries.walking import compute_walk_seconds, get_building_path, list_unmapped_buildings
-from mulin.apps.care.rules.by_hand import count_paired_by_risk, pair_nearest_first
-from mulin.apps.care.rules.chains import group_changes_into_chains
+from mulin.apps.care.queries.walking_times import compute_walk_seconds, get_building_path, list_unmapped_buildings
 from mulin.apps.care.rules.codes import split_codes
+from mulin.apps.care.rules.greedy_baseline import count_paired_by_risk, pair_nearest_first
 from mulin.apps.care.rules.proposal import DISPLACES_OTHERS, PairingProposal, ProposedPair, UnpairedHousehold
+from mulin.apps.care.rules.replacement_chains import group_changes_into_chains
 from mulin.core.people.models import Consent, Person, Purpose
 from mulin.core.records.days import to_local_date
 from mulin.engines import pairing

@@ -15,8 +15,8 @@ from mulin.apps.care.queries.due import (
     filter_pairs_owing_visit,
     filter_pairs_with_findings,
 )
-from mulin.apps.care.queries.walking import TOO_FAR_S
-from mulin.apps.care.rules.people import get_actor_uuid
+from mulin.apps.care.queries.walking_times import TOO_FAR_S
+from mulin.apps.care.rules.participants import get_actor_uuid
 from mulin.core import gate
 from mulin.core.gate import Viewer
 

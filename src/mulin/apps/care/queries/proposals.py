@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.care.models import Assessment, Helper, Run
-from mulin.apps.care.queries.walking import SAME_BUILDING_S
+from mulin.apps.care.queries.walking_times import SAME_BUILDING_S
 from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RISKS, split_codes
 from mulin.apps.care.rules.proposal import (
     DISPLACES_OTHERS,

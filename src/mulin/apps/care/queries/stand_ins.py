@@ -7,10 +7,15 @@ from typing import NamedTuple
 
 from django.db.models import Count, F, Q, QuerySet
 
-from mulin.apps.care.actions.needing import MAX_CAPACITY
+from mulin.apps.care.actions.assessments import MAX_CAPACITY
 from mulin.apps.care.models import OPEN, Assessment, Helper, Pair
 from mulin.apps.care.queries.matching import list_barred_pairings
-from mulin.apps.care.queries.walking import TOO_FAR_S, compute_walk_seconds, get_building_path, list_unmapped_buildings
+from mulin.apps.care.queries.walking_times import (
+    TOO_FAR_S,
+    compute_walk_seconds,
+    get_building_path,
+    list_unmapped_buildings,
+)
 from mulin.core.places.queries import get_community_path
 from mulin.core.records.days import to_local_date
 

@@ -13,9 +13,9 @@ from mulin.apps.care.actions import absence
 from mulin.apps.care.forms.visits import AbsenceForm
 from mulin.apps.care.models import Helper
 from mulin.core import gate
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.records.days import to_local_date
-from mulin.core.submit import get_form_status_code, refusal_as_form_error
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 
 
 def serve_absence_form(request: Request, helper: Helper, *, back: str) -> HttpResponse:

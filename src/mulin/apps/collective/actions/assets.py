@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.collective.actions.transaction import books_transaction
 from mulin.apps.collective.models import Asset, Books, Contract
 from mulin.core.gate import Viewer
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal, require
 
 UPDATED_FIELDS = ("code", "name", "kind", "area", "fen", "where", "state", "keeper", "missing_on")

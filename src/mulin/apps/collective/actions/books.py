@@ -17,7 +17,7 @@ from mulin.core.groups.actions import create_group
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency, money
 from mulin.core.records.days import to_local_date

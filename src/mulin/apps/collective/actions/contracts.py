@@ -12,14 +12,14 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.collective import queries
 from mulin.apps.collective.actions.transaction import BooksTransaction, books_transaction
+from mulin.apps.collective.board_text import format_full_date, format_yuan
 from mulin.apps.collective.models import RENT, Amendment, Asset, Books, Contract, LocalRule
 from mulin.apps.collective.rules import law, rent
-from mulin.apps.collective.wording import format_full_date, format_yuan
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.meetings import queries as meetings
 from mulin.core.meetings.models import Meeting
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.records import attachments, money
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment

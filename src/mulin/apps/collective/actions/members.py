@@ -17,12 +17,13 @@ from mulin.apps.collective.actions.transaction import BooksTransaction, books_tr
 from mulin.apps.collective.models import Books, Stake
 from mulin.apps.collective.rules import law
 from mulin.apps.collective.rules.rent import DAY
-from mulin.core import costs, typed
+from mulin.core import parsing
 from mulin.core.gate import Viewer
 from mulin.core.notifications import actions as notifications
-from mulin.core.notifications import direct
+from mulin.core.notifications import direct_recipients
+from mulin.core.parsing import amounts
 from mulin.core.people.models import Person
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import Refusal, require
 
@@ -46,7 +47,7 @@ CARRIED_OVER_FIELDS = (
 
 def parse_bank_account(text: str) -> str:
     """Return the digits of a typed bank account or card number; refuse fewer than 8 or more than 32."""
-    digits = re.sub(r"[ -]", "", typed.normalize_input(text))
+    digits = re.sub(r"[ -]", "", parsing.normalize_input(text))
     require(not digits or re.fullmatch(r"[0-9]{8,32}", digits), _("银行账号只有数字，8 到 32 位。"))
     return digits
 
@@ -157,8 +158,10 @@ def admit_members(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datet
 def _notify_member(held: BooksTransaction, row: Stake, text: str) -> None:
     if row.person and row.person.left_on is None:
         said = f"{held.books.group.name}：{text}有异议请到服务台说。"
-        drafts, about = [direct.build_person_addressee(row.person)], held.books.thread.number
-        notifications.queue_notifications(app=direct.APP, about=about, text=said, drafts=drafts, now=held.writer.now)
+        drafts, about = [direct_recipients.build_person_addressee(row.person)], held.books.thread.number
+        notifications.queue_notifications(
+            app=direct_recipients.APP, about=about, text=said, drafts=drafts, now=held.writer.now
+        )
 
 
 def _create_successor_stake(stake: Stake, last: date, why: str, **changes: Any) -> Stake:
@@ -226,7 +229,7 @@ def change_member_shares(*, stake: Stake, shares: int, why: str, by: Viewer, now
         _notify_member(
             held,
             stake,
-            f"您的份额从 {costs.format_hundredths(stake.shares)} 股改为 {costs.format_hundredths(shares)} 股。",
+            f"您的份额从 {amounts.format_hundredths(stake.shares)} 股改为 {amounts.format_hundredths(shares)} 股。",
         )
 
 

@@ -11,13 +11,13 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.collective import board, households, queries
 from mulin.apps.collective.actions.transaction import BooksTransaction, books_transaction
+from mulin.apps.collective.board_text import format_full_date, format_yuan
 from mulin.apps.collective.models import RETURNED, SHARED, Books, Payout, Portion, Stake
-from mulin.apps.collective.rules import sharing
-from mulin.apps.collective.wording import format_full_date, format_yuan
+from mulin.apps.collective.rules import apportionment
 from mulin.core.gate import Viewer
 from mulin.core.notifications import actions as notifications
-from mulin.core.notifications import direct, personal
-from mulin.core.notifications.short_forms import ShortMessage
+from mulin.core.notifications import direct_recipients, private_notices
+from mulin.core.notifications.template_fields import ShortMessage
 from mulin.core.records import money
 from mulin.core.refusals import require
 
@@ -67,12 +67,16 @@ def create_payout_plan(
 
 def _notify_payout_recipients(held: BooksTransaction, row: Payout, text: str, news: str) -> None:
     """Notify a payout's recipients, omitting amounts because a go-between may read the message aloud."""
-    personal.withdraw_pending_notes([row.thread.number], now=held.writer.now)  # each decision replaces the one before
+    private_notices.withdraw_pending_notes(
+        [row.thread.number], now=held.writer.now
+    )  # each decision replaces the one before
     living = row.portions.filter(stake__person__left_on=None).select_related("stake__person")
-    drafts = [direct.build_person_addressee(one.stake.person) for one in living.order_by("pk") if one.stake.person]
+    drafts = [
+        direct_recipients.build_person_addressee(one.stake.person) for one in living.order_by("pk") if one.stake.person
+    ]
     about, details = row.thread.number, notifications.MessageDetails(short=ShortMessage(news, title=row.title))
     notifications.queue_notifications(
-        app=direct.APP, about=about, text=text, drafts=drafts, now=held.writer.now, details=details
+        app=direct_recipients.APP, about=about, text=text, drafts=drafts, now=held.writer.now, details=details
     )
 
 
@@ -83,12 +87,12 @@ def allocate_portions(held: BooksTransaction, row: Payout) -> bool:
     if all(stake.kind == Stake.Kind.COLLECTIVE for stake in stakes):
         return False
     shares = [stake.shares for stake in stakes]
-    given = sharing.apportion_by_stakes(row.shared, shares)
+    given = apportionment.apportion_by_stakes(row.shared, shares)
     portions = [Portion(payout=row, stake=stake, fen=fen) for stake, fen in zip(stakes, given, strict=True)]
     Portion.objects.bulk_create(portions, batch_size=500)
     own = [one.fen for one in portions if one.stake.kind == Stake.Kind.COLLECTIVE]
     row.state, row.members, row.shares, row.retained = State.DECIDED, len(stakes) - len(own), sum(shares), sum(own)
-    row.odd, row.proof = sharing.count_leftover_fen(row.shared, shares), hash_portions(portions)
+    row.odd, row.proof = apportionment.count_leftover_fen(row.shared, shares), hash_portions(portions)
     _notify_payout_recipients(
         held, row, f"“{row.title}”定下来了。您分多少，凭邻里卡能看，也可以到服务台问。", "定了，分多少可问服务台"
     )

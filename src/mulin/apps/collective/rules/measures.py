@@ -1,4 +1,4 @@
-"""Parsers for rents, rent increases and shares as accountants write them, built on `core.typed`."""
+"""Parsers for rents, rent increases and shares as accountants write them, built on `core.parsing`."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from functools import lru_cache
 
 from django.utils.translation import gettext as _
 
-from mulin.core import typed
+from mulin.core import parsing
 from mulin.core.refusals import catch_refusal
 
 TIMES_A_YEAR = {"半年": 2, "季": 4, "月": 12, "年": 1, "month": 12, "year": 1}
@@ -32,12 +32,12 @@ _RISE_BY_SUM = re.compile(
 
 def parse_asset_area(text: str) -> int:
     """Parse an area that names its unit into hundredths of a square metre."""
-    return typed.parse_area(text).hundredths
+    return parsing.parse_area(text).hundredths
 
 
 def parse_amount_in_fen(text: str, head: str = "") -> int:
     """Parse an amount, which may be zero; a bare number is in the column heading's unit, else in yuan."""
-    return typed.parse_money(text, next((f"{sign}元" for sign in "亿万千" if sign in head), "元")).hundredths
+    return parsing.parse_money(text, next((f"{sign}元" for sign in "亿万千" if sign in head), "元")).hundredths
 
 
 def parse_yearly_rent(text: str, head: str, unit: str | None = None) -> int:
@@ -48,16 +48,16 @@ def parse_yearly_rent(text: str, head: str, unit: str | None = None) -> int:
     >>> parse_yearly_rent("1500元/月", "租金"), parse_yearly_rent("1.8", "年租金", "万元")
     (1800000, 1800000)
     """
-    figure, _slash, per = typed.normalize_for_parsing(text).partition("/")
-    where = (per or head[: typed.LONGEST]).lower()
-    if "/" in per or typed.find_area_unit(where):
-        raise typed.build_quoting_refusal(_("“%(text)s”像是单价。请写这份合同一年的租金总数。"), text)
+    figure, _slash, per = parsing.normalize_for_parsing(text).partition("/")
+    where = (per or head[: parsing.LONGEST]).lower()
+    if "/" in per or parsing.find_area_unit(where):
+        raise parsing.build_quoting_refusal(_("“%(text)s”像是单价。请写这份合同一年的租金总数。"), text)
     periods = {TIMES_A_YEAR[word] for word in _PERIOD.findall(_ASIDE.sub("", where))}
-    if len(periods) != 1 or _SEVERAL.search(typed.convert_chinese_numerals(where)):
+    if len(periods) != 1 or _SEVERAL.search(parsing.convert_chinese_numerals(where)):
         said = _("“%(text)s”是一年的还是一个月的？请把这一列叫作“年租金”，或者写成 1500元/月。")
-        raise typed.build_quoting_refusal(said, text)
+        raise parsing.build_quoting_refusal(said, text)
     return (
-        parse_amount_in_fen(figure, head) if unit is None else typed.parse_money(figure, unit).hundredths
+        parse_amount_in_fen(figure, head) if unit is None else parsing.parse_money(figure, unit).hundredths
     ) * periods.pop()
 
 
@@ -68,16 +68,16 @@ def parse_percent_increase(text: str) -> tuple[int, int]:
     >>> parse_percent_increase("每三年递增5%"), parse_percent_increase("2.5％"), parse_percent_increase("不递增")
     ((500, 3), (250, 1), (0, 1))
     """
-    written = re.sub(r"(?<!\d) | (?!\d)", "", typed.convert_chinese_numerals(typed.normalize_for_parsing(text)))
+    written = re.sub(r"(?<!\d) | (?!\d)", "", parsing.convert_chinese_numerals(parsing.normalize_for_parsing(text)))
     if written in _NO_RISE:
         return 0, 1
     found = _RISE.fullmatch(written)
     if found and not (found["before"] and found["behind"]) and not _ROUGHLY.search(text):
         with catch_refusal():
-            percent = typed.parse_percent(found["percent"])
+            percent = parsing.parse_percent(found["percent"])
             if percent.hundredths <= MOST_RISE and not percent.rounded:
                 return percent.hundredths, int(found["years"] or found["every"] or 1)
-    raise typed.build_quoting_refusal(_("看不懂“%(text)s”。请像“每年3%%”或“每3年5%%”这样写。"), text)
+    raise parsing.build_quoting_refusal(_("看不懂“%(text)s”。请像“每年3%%”或“每3年5%%”这样写。"), text)
 
 
 def parse_fixed_increase(text: str) -> tuple[int, int] | None:
@@ -87,7 +87,7 @@ def parse_fixed_increase(text: str) -> tuple[int, int] | None:
     ((50000, 2), None)
     """
     found = _RISE_BY_SUM.fullmatch(
-        re.sub(r"(?<!\d) | (?!\d)", "", typed.convert_chinese_numerals(typed.normalize_for_parsing(text)))
+        re.sub(r"(?<!\d) | (?!\d)", "", parsing.convert_chinese_numerals(parsing.normalize_for_parsing(text)))
     )
     if found is None or _ROUGHLY.search(text):
         return None
@@ -105,7 +105,7 @@ def parse_rent_increase(text: str) -> tuple[int, int, int]:
 def parse_shares(text: str) -> int:
     """Parse a number of shares, which may be zero, into hundredths of a share."""
     with catch_refusal():
-        shares = typed.parse_counted_quantity(text, "股", "份")
+        shares = parsing.parse_counted_quantity(text, "股", "份")
         if not shares.rounded:
             return shares.hundredths
-    raise typed.build_quoting_refusal(_("看不懂份额“%(text)s”。请写股数，像 10 或 7.5。"), text)
+    raise parsing.build_quoting_refusal(_("看不懂份额“%(text)s”。请写股数，像 10 或 7.5。"), text)

@@ -14,12 +14,12 @@ from mulin.apps.collective import forms
 from mulin.apps.collective.actions import books as bookkeeping
 from mulin.apps.collective.models import Books, Contract, LocalRule
 from mulin.apps.collective.policies import KEEPER_PERMISSION
-from mulin.apps.collective.views import staff
+from mulin.apps.collective.views import desk_components
 from mulin.core import gate
-from mulin.core.exports import NOBODY
-from mulin.core.pages import Request
+from mulin.core.exports.disclosure import NOBODY
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_title
+from mulin.core.web.pages import Request
 from mulin.core.workbench import Action, Cell, ChoiceFilter, Column, Export, Listing, ListTab, SearchFilter
 
 FIGURES = ("small_years", "large_fen", "large_days", "objection_days")
@@ -29,7 +29,7 @@ def _build_books_list_actions(request: Request, rule: LocalRule) -> dict[str, Ac
     by, actions = request.viewer, {}
     if by.can_somewhere("rules.set"):
         initial = {name: getattr(rule, name) for name in FIGURES} | {"small_fen": rule.small_fen or None}
-        actions["rule"] = staff.build_form_action(
+        actions["rule"] = desk_components.build_form_action(
             request,
             _("修改本地规定"),
             partial(forms.LocalRuleForm, initial=initial),
@@ -42,7 +42,7 @@ def _build_books_list_actions(request: Request, rule: LocalRule) -> dict[str, Ac
         places = Place.objects.filter(
             by.build_scope_filter(KEEPER_PERMISSION, "path"), kind__in=bookkeeping.PLACES
         ).order_by("path")
-        actions["open"] = staff.build_form_action(
+        actions["open"] = desk_components.build_form_action(
             request,
             _("建账"),
             partial(forms.OpenBooksForm, places=places),
@@ -72,7 +72,7 @@ def build_books_listing(request: Request, rule: LocalRule) -> Listing:
         return Cell(row.group.title, reverse(f"collective:{name}", args=[row.thread.number]), row.thread.number)
 
     def late_cell(row: Any) -> Cell:
-        href = f"{staff.build_section_link(row, 'contracts').href}?due=late"
+        href = f"{desk_components.build_section_link(row, 'contracts').href}?due=late"
         return (
             Cell(row.late, href, style="late")
             if row.late

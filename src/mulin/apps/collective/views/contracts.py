@@ -12,17 +12,17 @@ from django.shortcuts import render
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.collective import board, forms, queries, wording
-from mulin.apps.collective.actions import amendments, contracts, settling
+from mulin.apps.collective import board, board_text, forms, queries
+from mulin.apps.collective.actions import amendments, contracts, settlements
 from mulin.apps.collective.models import KINDS, Amendment, Contract, LocalRule
 from mulin.apps.collective.rules import rent
-from mulin.apps.collective.views import staff
+from mulin.apps.collective.views import desk_components
 from mulin.apps.collective.views.decisions import build_decision_context, get_next_approval_step
 from mulin.core import gate
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.records import money
 from mulin.core.records.models import Money
 from mulin.core.records.money_forms import MoneyReversalForm
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, serve_record
 
 NEIGHBOURS, PAST, AHEAD = 8, 6, 2
@@ -39,20 +39,20 @@ def _build_instalment_rows(row: Contract, paid: dict[date, int], today: date, *,
     for one in (*past, *islice(listed, len(past), len(past) + AHEAD)):
         left = one.fen - paid.get(one.day, 0)
         if left > 0 and one.day <= known:
-            said = _("欠 %(owed)s") % {"owed": wording.format_yuan(left)}
+            said = _("欠 %(owed)s") % {"owed": board_text.format_yuan(left)}
         elif one.day <= today and one not in past[-PAST:]:
             continue
         else:
             said = _("待收") if left > 0 else _("交清了") if one.fen else _("已减免")
-        day = _("旧账欠租") if one.day == queries.get_arrears_due_date(row) else wording.format_full_date(one.day)
-        rows.append([day, wording.format_yuan(one.fen), wording.format_yuan(one.fen - left), said])
+        day = _("旧账欠租") if one.day == queries.get_arrears_due_date(row) else board_text.format_full_date(one.day)
+        rows.append([day, board_text.format_yuan(one.fen), board_text.format_yuan(one.fen - left), said])
     return rows
 
 
 def _build_contract_actions(
     request: Request, row: Contract, paid: dict[date, int], lines: list[Money]
 ) -> dict[str, Action]:
-    today, build = timezone.localdate(), partial(staff.build_form_action, request)
+    today, build = timezone.localdate(), partial(desk_components.build_form_action, request)
     draft, signed = row.state == Contract.State.DRAFT, row.state == Contract.State.SIGNED
     small = draft and not row.in_force_on and contracts.is_small_contract(row, LocalRule.get_in_force(today))
     begins = {"starts_on": max(row.starts_on, row.in_force_on or row.starts_on)}
@@ -104,11 +104,11 @@ def _build_contract_actions(
 def _build_contract_change_actions(
     request: Request, row: Contract, pending: Amendment | None, ahead: int
 ) -> dict[str, Action]:
-    today, build = timezone.localdate(), partial(staff.build_form_action, request, group=_("变更和更正"))
+    today, build = timezone.localdate(), partial(desk_components.build_form_action, request, group=_("变更和更正"))
     signed, agreed = row.state == Contract.State.SIGNED, queries.get_agreed_end_date(row)
     ended, amendable = agreed != row.ends_on, row.earns and pending is None
     correcting = _("两个日期和原因都公开，租金重新计算。填%(day)s，即撤回提前终止。") % {
-        "day": wording.format_full_date(agreed)
+        "day": board_text.format_full_date(agreed)
     }
     by_meeting = _("草案立即公开。会议通过它的表决案、决议生效以后才改。")
     return {
@@ -149,7 +149,7 @@ def _build_contract_change_actions(
         "call_off": build(
             _("起租前解除"),
             forms.CancelContractForm,
-            partial(settling.cancel_contract_before_start, contract=row),
+            partial(settlements.cancel_contract_before_start, contract=row),
             offered=signed and row.starts_on > rent.get_public_arrears_cutoff(today) and row.starts_on != row.signed_on,
             note=_("原因公开，不能恢复。不再计租，已收的租金可以退还。"),
             icon="circle-x",
@@ -157,7 +157,7 @@ def _build_contract_change_actions(
         "refund": build(
             _("退还租金"),
             partial(forms.RefundForm, initial={"fen": ahead}),
-            partial(settling.refund_rent, contract=row),
+            partial(settlements.refund_rent, contract=row),
             offered=ahead > 0,
             note=_("记为一笔支出并公开，原来的收款记录不变。已经记作其他支出的，请先冲销那一笔。"),
             icon="undo-2",
@@ -165,7 +165,7 @@ def _build_contract_change_actions(
         "arrears": build(
             _("补录旧欠"),
             partial(forms.ArrearsForm, initial={"fen": row.arrears or None}),
-            partial(settling.set_old_arrears, contract=row),
+            partial(settlements.set_old_arrears, contract=row),
             offered=row.earns and row.ground == Contract.Ground.BEFORE and queries.get_arrears_due_date(row) < today,
             note=_("金额和依据公开。一周以后要少收，须经会议减免。"),
             icon="file-text",
@@ -180,17 +180,19 @@ def _find_next_step(row: Contract, actions: dict[str, Action]) -> tuple[str, str
     if actions["refund"].offered:
         return _("有多交的租金，退还后请登记。"), "refund"
     if row.next_due is not None and row.next_due <= today:
-        return _("%(day)s到期的租金还没有收齐。") % {"day": wording.format_full_date(row.next_due)}, "rent"
+        return _("%(day)s到期的租金还没有收齐。") % {"day": board_text.format_full_date(row.next_due)}, "rent"
     if queries.filter_expiring_leases(Contract.objects.filter(pk=row.pk), today).exists():
         return _("合同%(day)s到期，请决定续租或重新招租。") % {
-            "day": wording.format_full_date(row.ends_on)
+            "day": board_text.format_full_date(row.ends_on)
         }, _build_renewal_link(row)
     return "", "rent" if row.next_due else "paper"
 
 
 def _build_renewal_link(row: Contract) -> Link:
     return Link(
-        _("续签或照此起草"), f"{staff.get_staff_url(row.books)}?do=draft&like={row.thread.number}", "pencil-line"
+        _("续签或照此起草"),
+        f"{desk_components.get_staff_url(row.books)}?do=draft&like={row.thread.number}",
+        "pencil-line",
     )
 
 
@@ -214,11 +216,11 @@ def show_contract(request: Request, number: str) -> HttpResponse:
     context: dict[str, Any] = {
         "contract": row,
         "books": row.books,
-        "said": wording.build_lease_description(plain),
-        "area": wording.format_area(row.area),
+        "said": board_text.build_lease_description(plain),
+        "area": board_text.format_area(row.area),
         "beside": [(one, near[one.pk]) for one in sorted(beside, key=lambda one: near[one.pk])],
         **build_decision_context(row.thread, waiting),
-        "earlier": wording.describe_untracked_rent(plain) if row.earns else "",
+        "earlier": board_text.describe_untracked_rent(plain) if row.earns else "",
         "heads": [_("到期的日子"), _("该交"), _("已交"), _("情况")],
         "dues": _build_instalment_rows(row, paid, today, keeps=keeps),
         "ahead": rent.compute_rent_balance(queries.list_contract_instalments(row), paid, date.max).ahead,
@@ -228,7 +230,9 @@ def show_contract(request: Request, number: str) -> HttpResponse:
         if request.method == "POST":
             raise Http404
         return render(request, "collective/contract.html", context)
-    actions = staff.build_propose_action(request, pending or row) | _build_contract_actions(request, row, paid, lines)
+    actions = desk_components.build_propose_action(request, pending or row) | _build_contract_actions(
+        request, row, paid, lines
+    )
     actions |= _build_contract_change_actions(request, row, pending, context["ahead"])
     if waiting and not actions["sign"].offered:
         turn, next_step = get_next_approval_step(waiting, context["items"], by)
@@ -236,17 +240,17 @@ def show_contract(request: Request, number: str) -> HttpResponse:
         turn, next_step = _find_next_step(row, actions)
     context |= {
         "turn": turn,
-        "status": staff.build_contract_state_cell(row),
+        "status": desk_components.build_contract_state_cell(row),
         "owed": queries.compute_rent_owed(row, paid, today),
     }
     record = Record(
         title=row.what,
         number=number,
         url=request.path,
-        parent=staff.build_section_link(row.books, "contracts"),
+        parent=desk_components.build_section_link(row.books, "contracts"),
         template="collective/contract_record.html",
         facts="collective/contract_facts.html",
         dated=row,
-        context=lambda: context | {"history": staff.build_books_timeline(row.thread)},
+        context=lambda: context | {"history": desk_components.build_books_timeline(row.thread)},
     )
     return serve_record(request, record, actions, next_step=next_step, links=[_build_renewal_link(row)])

@@ -10,7 +10,7 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.apps.collective import entry_text, motions
-from mulin.apps.collective.views import staff
+from mulin.apps.collective.views import desk_components
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import AgendaItem, Meeting
 from mulin.core.records.models import Entry, Thread
@@ -60,7 +60,11 @@ def get_next_approval_step(row: motions.Draft, items: Sequence[AgendaItem], by: 
     coming = [one for one in items if one.meeting.state in COMING and one.purpose != "hear" and not one.disposition]
     if coming:
         meeting = coming[-1].meeting
-        href = staff.get_staff_url(meeting) if calls else reverse("deliberation:meeting", args=[meeting.thread.number])
+        href = (
+            desk_components.get_staff_url(meeting)
+            if calls
+            else reverse("deliberation:meeting", args=[meeting.thread.number])
+        )
         return _("已列入会议议题，等待表决。"), Link(_("查看会议"), href, "vote")
     if not calls:
         return _("须经会议表决，请书记提交会议。"), ""

@@ -16,12 +16,12 @@ from mulin.apps.collective.actions import books as bookkeeping
 from mulin.apps.collective.models import CONTRACT_AND_PAYOUT_KINDS, KINDS, Books, Contract, Statement
 from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.rules import rent
-from mulin.apps.collective.views import staff
-from mulin.core import costs
-from mulin.core.pages import Request, declare_page_access
+from mulin.apps.collective.views import desk_components
+from mulin.core.parsing import amounts
 from mulin.core.records import money
 from mulin.core.records.days import to_local_date
 from mulin.core.records.money_forms import MoneyForm, MoneyReversalForm
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, serve_record
 
 LISTED, HISTORY = 50, 20
@@ -63,7 +63,7 @@ def _build_initial_from_contract(books: Books, number: str) -> dict[str, Any]:
     if row.rise:
         same["rise"] = f"每{row.rise_years}年{row.rise / 100:g}%"
     if row.rise_fen:
-        same["rise"] = f"每{row.rise_years}年{costs.format_hundredths(row.rise_fen)}元"
+        same["rise"] = f"每{row.rise_years}年{amounts.format_hundredths(row.rise_fen)}元"
     if row.state == Contract.State.SIGNED:
         return same | {"starts_on": row.ends_on + rent.DAY, "ends_on": None, "found": "", "because": number}
     return same | {"yearly": row.yearly, "because": row.because}
@@ -78,7 +78,7 @@ def _build_initial_from_asset(books: Books, uuid: str) -> dict[str, Any]:
 
 def build_books_actions(request: Request, books: Books) -> dict[str, Action]:
     """Return all actions on a group's books by name; each list page offers a subset."""
-    asked, build = request.GET, partial(staff.build_form_action, request)
+    asked, build = request.GET, partial(desk_components.build_form_action, request)
     of_money, of_assets = _("收支和公示"), _("资产和合同")
     lacking = books.assets.exclude(missing_on=None) if asked.get("missing") else books.assets.all()
     actions = {
@@ -168,10 +168,10 @@ def build_books_actions(request: Request, books: Books) -> dict[str, Action]:
 
 
 def _find_next_step(books: Books, unposted: Statement | None) -> tuple[str, str | Link]:
-    here = staff.get_staff_url(books)
+    here = desk_components.get_staff_url(books)
     if unposted:
         return _("公示已生成，请打印、张贴并上传照片。"), Link(
-            _("登记张贴"), f"{staff.get_staff_url(unposted)}?do=post"
+            _("登记张贴"), f"{desk_components.get_staff_url(unposted)}?do=post"
         )
     if books.next_on < timezone.localdate():
         return _("上一期的账目还没有公布。"), "account"
@@ -198,7 +198,7 @@ def _build_books_context(books: Books) -> dict[str, Any]:
         "asset_count": books.assets.count(),
         "running_count": rows.filter(state=Contract.State.SIGNED, ends_on__gte=today).count(),
         "account_owed": books.next_on < today,
-        "history": staff.build_books_timeline(books.thread, HISTORY),
+        "history": desk_components.build_books_timeline(books.thread, HISTORY),
         "history_limit": HISTORY,
         "today": today,
     }
@@ -207,12 +207,12 @@ def _build_books_context(books: Books) -> dict[str, Any]:
 @declare_page_access(verb=KEEPER_PERMISSION, post=True)
 def show_books_desk(request: Request, number: str) -> HttpResponse:
     """Show the open work in a group's books, or the action named by `?do=`."""
-    books = staff.get_managed_books_or_404(request, number)
+    books = desk_components.get_managed_books_or_404(request, number)
     # A statement that was made again before it hung is superseded by the later one.
     latest = books.statements.select_related("thread").defer("content").order_by("-pk")
     newest = (latest.filter(kind=kind).first() for kind in Statement.Kind.values)
     turn, next_step = _find_next_step(books, next((one for one in newest if one and not one.posted_on), None))
-    shown = {"books": books, "turn": turn, "sections": staff.list_books_tabs(books, "desk")}
+    shown = {"books": books, "turn": turn, "sections": desk_components.list_books_tabs(books, "desk")}
     record = Record(
         title=books.group.title,
         number=number,

@@ -16,19 +16,19 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import gettext_noop
 
-from mulin.apps.collective import forms, households, member_forms, queries, wording
+from mulin.apps.collective import board_text, forms, households, member_forms, queries
 from mulin.apps.collective.actions import members, statements
 from mulin.apps.collective.models import Books, Stake
 from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.rules import law
-from mulin.apps.collective.views import staff
+from mulin.apps.collective.views import desk_components
 from mulin.apps.collective.views.lists import ALL, serve_books_section
 from mulin.core import gate
 from mulin.core.access import person_lookup
-from mulin.core.exports import Disclosure, iter_column_uuids
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.places.actions import clean_place_name
-from mulin.core.places.normal import collapse_whitespace
+from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
     Cell,
@@ -82,13 +82,13 @@ def _build_stake_timeline(stakes: QuerySet[Stake]) -> list[TimelineItem]:
                 TimelineItem(row.ends_on, _("终止成员身份"), text=_describe_membership_end(row), icon="log-out")
             )
         why = " · ".join(filter(None, [row.why, str(_("建账时已是成员")) if row.predates_books else ""]))
-        items.append(TimelineItem(row.starts_on, wording.format_shares(row.shares), text=why, icon="users-round"))
+        items.append(TimelineItem(row.starts_on, board_text.format_shares(row.shares), text=why, icon="users-round"))
     return items
 
 
 def _serve_stake_page(request: Request, books: Books, stake: Stake, rows: QuerySet[Stake]) -> HttpResponse:
-    build, holds = partial(staff.build_form_action, request), stake.ends_on is None
-    parent = staff.build_section_link(books, "members")
+    build, holds = partial(desk_components.build_form_action, request), stake.ends_on is None
+    parent = desk_components.build_section_link(books, "members")
 
     def strike(_form: forms.EmptyForm) -> str:
         members.remove_mistaken_member(stake=stake, by=request.viewer, now=timezone.now())
@@ -153,7 +153,7 @@ def _serve_stake_page(request: Request, books: Books, stake: Stake, rows: QueryS
     context = {
         "books": books,
         "stake": stake,
-        "shares": wording.format_shares(stake.shares),
+        "shares": board_text.format_shares(stake.shares),
         "gone": _is_held_by_departed_resident(stake),
     }
     family = rows.filter(household=stake.household, ends_on=None).exclude(household="").order_by("pk")
@@ -173,7 +173,7 @@ def _serve_stake_page(request: Request, books: Books, stake: Stake, rows: QueryS
 @declare_page_access(verb=KEEPER_PERMISSION, post=True)
 def list_collective_members(request: Request, number: str) -> HttpResponse:
     """List a collective's members with their stakes; `?stake=` opens one stake."""
-    books, today = staff.get_managed_books_or_404(request, number), timezone.localdate()
+    books, today = desk_components.get_managed_books_or_404(request, number), timezone.localdate()
     rows = gate.filter_visible(books.stakes.select_related("person__place"), request.viewer, "list")
     stake = None
     with suppress(ValueError):
@@ -183,7 +183,7 @@ def list_collective_members(request: Request, number: str) -> HttpResponse:
     whole = queries.filter_stakes_held_on(rows, today).aggregate(
         members=Count("pk", filter=Q(kind="")), shares=Sum("shares", default=0)
     )
-    total = {"members": whole["members"], "shares": wording.format_shares(int(whole["shares"]))}
+    total = {"members": whole["members"], "shares": board_text.format_shares(int(whole["shares"]))}
     payees = households.get_household_payees(books)
     paid_with = Exists(
         books.stakes.filter(household=OuterRef("household"), ends_on=None, kind="")
@@ -198,7 +198,7 @@ def list_collective_members(request: Request, number: str) -> HttpResponse:
         "ended": (_("已终止或已变更"), Q(ends_on__lt=today)),
     }
     actions = {
-        "list": staff.build_form_action(
+        "list": desk_components.build_form_action(
             request,
             _("公示成员名单"),
             forms.EmptyForm,
@@ -206,7 +206,7 @@ def list_collective_members(request: Request, number: str) -> HttpResponse:
             note=_("按今天的成员生成名单。姓名只印在纸上张贴，不上网。"),
             icon="megaphone",
         ),
-        "admit": staff.build_form_action(
+        "admit": desk_components.build_form_action(
             request,
             _("登记成员"),
             member_forms.MemberForm,
@@ -239,7 +239,7 @@ def list_collective_members(request: Request, number: str) -> HttpResponse:
             Column(_("门牌"), "person__place__title", sort="person__place_path"),
             Column(
                 _("份额"),
-                lambda row: Cell(wording.format_shares(row.shares), value=Decimal(row.shares) / 100),
+                lambda row: Cell(board_text.format_shares(row.shares), value=Decimal(row.shares) / 100),
                 sort="shares",
                 numeric=True,
             ),

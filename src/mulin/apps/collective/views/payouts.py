@@ -11,17 +11,17 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
-from mulin.apps.collective import forms, households, member_forms, paper, wording
+from mulin.apps.collective import board_text, forms, households, member_forms, paper
 from mulin.apps.collective.actions import payouts
 from mulin.apps.collective.models import Payout, Portion
 from mulin.apps.collective.policies import KEEPER_PERMISSION
-from mulin.apps.collective.views import staff
+from mulin.apps.collective.views import desk_components
 from mulin.apps.collective.views.decisions import build_decision_context, get_next_approval_step
 from mulin.core import gate
-from mulin.core.exports import Disclosure
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.pdf_response import render_pdf_response
-from mulin.core.saving import build_spreadsheet_response
+from mulin.core.exports.disclosure import Disclosure
+from mulin.core.exports.list_download import build_spreadsheet_response
+from mulin.core.exports.pdf_response import render_pdf_response
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Record, serve_record
 
 
@@ -49,18 +49,18 @@ def _build_payout_actions(
     )
     had = [one for one in payments if row.paid and not one.portions[0].unpaid]
     return {
-        **staff.build_propose_action(request, row, "collective/left_out.html"),
-        "pay": staff.build_form_action(
+        **desk_components.build_propose_action(request, row, "collective/left_out.html"),
+        "pay": desk_components.build_form_action(
             request,
             _("登记补发") if row.unpaid else _("登记发放"),
             forms.PayoutPaymentForm,
             partial(payouts.record_payout_payment, payout=row),
             offered=row.state == Payout.State.DECIDED,
             note=_("账上记一笔 %(sum)s 并公开，各人的金额不公开。有的户没有发到，请用“登记部分发放”。")
-            % {"sum": wording.format_yuan(row.payable - row.paid)},
+            % {"sum": board_text.format_yuan(row.payable - row.paid)},
             icon="check",
         ),
-        "pay_part": staff.build_form_action(
+        "pay_part": desk_components.build_form_action(
             request,
             _("登记部分发放"),
             partial(member_forms.PartlyPaidForm, payments=waiting),
@@ -69,7 +69,7 @@ def _build_payout_actions(
             note=_("账上只记发出去的总额。没有发到的户留在待办里，名字不公开。"),
             icon="check",
         ),
-        "returned": staff.build_form_action(
+        "returned": desk_components.build_form_action(
             request,
             _("登记退回"),
             partial(member_forms.ReturnedPaymentsForm, payments=had),
@@ -78,7 +78,7 @@ def _build_payout_actions(
             note=_("记为一笔收入并公开，不显示是哪一户。这些户回到待发放。"),
             icon="undo-2",
         ),
-        "withdraw": staff.build_form_action(
+        "withdraw": desk_components.build_form_action(
             request,
             _("冲销发放") if paid else _("作废"),
             forms.PublicReasonForm,
@@ -117,9 +117,9 @@ def show_payout(request: Request, number: str) -> HttpResponse:
     context: dict[str, Any] = {
         "payout": row,
         "books": row.books,
-        "plan": wording.describe_payout_plan(row),
-        "proved": wording.describe_payout_arithmetic(row) if row.members else [],
-        "hers": [wording.describe_member_portion(one, row) for one in gate.filter_visible(hers, by, "read")]
+        "plan": board_text.describe_payout_plan(row),
+        "proved": board_text.describe_payout_arithmetic(row) if row.members else [],
+        "hers": [board_text.describe_member_portion(one, row) for one in gate.filter_visible(hers, by, "read")]
         if hers is not None
         else [],
         "own_shares": households.describe_collective_shares(row.books, timezone.localdate()) if draft else "",
@@ -141,7 +141,7 @@ def show_payout(request: Request, number: str) -> HttpResponse:
         )
     context |= {
         "turn": turn,
-        "status": staff.build_payout_state_cell(row),
+        "status": desk_components.build_payout_state_cell(row),
         "no_account": sum(not one.payee.account for one in waiting),
         "unpaid": waiting if row.unpaid else [],
         **(_build_exclusions_context(request, row) if draft else {}),
@@ -150,10 +150,10 @@ def show_payout(request: Request, number: str) -> HttpResponse:
         title=row.title,
         number=number,
         url=request.path,
-        parent=staff.build_section_link(row.books, "payouts"),
+        parent=desk_components.build_section_link(row.books, "payouts"),
         template="collective/payout_record.html",
         facts="collective/payout_facts.html",
-        context=lambda: context | {"history": staff.build_books_timeline(row.thread)},
+        context=lambda: context | {"history": desk_components.build_books_timeline(row.thread)},
     )
     return serve_record(request, record, _build_payout_actions(request, row, payments), next_step=next_step)
 

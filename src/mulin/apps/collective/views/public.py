@@ -18,22 +18,22 @@ from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
-from mulin.apps.collective import board, forms, paper, queries, wording
+from mulin.apps.collective import board, board_text, forms, paper, queries
 from mulin.apps.collective.actions import statements
 from mulin.apps.collective.models import KINDS, Books, LocalRule, Stake, Statement
 from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.rules import law
-from mulin.apps.collective.views import staff
+from mulin.apps.collective.views import desk_components
 from mulin.apps.collective.views.books_list import build_books_listing
 from mulin.core import gate
-from mulin.core.exports import NOBODY, Disclosure
+from mulin.core.exports.disclosure import NOBODY, Disclosure
+from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.pdf_response import render_pdf_response
 from mulin.core.places.queries import get_community_title
 from mulin.core.records import money
 from mulin.core.records.fragment_cache import get_cached_fragment
 from mulin.core.records.queries import annotate_register_head, pin_register_head
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Record, serve_list, serve_record
 
 ROWS, YEARS, POSTED = 20, 10, 12
@@ -55,15 +55,15 @@ def list_open_books(request: Request) -> HttpResponse:
 
 
 def _build_board_context(plain: dict[str, Any]) -> dict[str, Any]:
-    heads, assets = wording.build_asset_table(plain)
+    heads, assets = board_text.build_asset_table(plain)
     return {
         "board": plain,
-        "span": wording.format_date_range(plain["first"], plain["last"]),
-        "leases": [wording.build_lease_description(one) for one in plain["leases"]],
+        "span": board_text.format_date_range(plain["first"], plain["last"]),
+        "leases": [board_text.build_lease_description(one) for one in plain["leases"]],
         "heads": heads,
         "assets": assets,
-        "sums": wording.list_account_totals(plain),
-        "payouts": wording.describe_recent_payouts(plain),
+        "sums": board_text.list_account_totals(plain),
+        "payouts": board_text.describe_recent_payouts(plain),
     }
 
 
@@ -107,7 +107,7 @@ def show_public_board(request: Request, number: str) -> HttpResponse:
         whole = get_cached_fragment(f"board.{number}.{today}?{request.GET.urlencode()}", draw)
     # The cached board is shared by all readers, so the viewer's own shares are added outside it.
     shares = getattr(books, "her_shares", None)
-    stake = None if shares is None else wording.format_shares(shares)
+    stake = None if shares is None else board_text.format_shares(shares)
     context = {"books": books, "whole": whole, "stake": stake, "keeps": gate.has_permission(by, "keep", books)}
     return render(request, "collective/board.html", context)
 
@@ -133,13 +133,13 @@ def show_statement(request: Request, number: str) -> HttpResponse:
     else:
         context |= {
             "members": plain.get("members", len(plain["stakes"])),
-            "shares": wording.format_shares(plain["shares"]),
+            "shares": board_text.format_shares(plain["shares"]),
         }
     if not keeps:
         if request.method == "POST":
             raise Http404
         return render(request, "collective/statement.html", context)
-    post = staff.build_form_action(
+    post = desk_components.build_form_action(
         request,
         _("登记张贴"),
         forms.StatementPostingForm,
@@ -152,11 +152,11 @@ def show_statement(request: Request, number: str) -> HttpResponse:
         title=row.get_kind_display(),
         number=number,
         url=request.path,
-        parent=staff.build_section_link(row.books, "statements"),
+        parent=desk_components.build_section_link(row.books, "statements"),
         template="collective/statement_record.html",
         facts="collective/statement_facts.html",
         dated=row,
-        context=lambda: context | {"history": staff.build_books_timeline(row.thread)},
+        context=lambda: context | {"history": desk_components.build_books_timeline(row.thread)},
     )
     return serve_record(request, record, {"post": post}, next_step="post")
 

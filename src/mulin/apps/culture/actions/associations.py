@@ -20,19 +20,19 @@ from django.utils.translation import gettext as _
 from mulin import canon
 from mulin.apps.culture.models import Association, FilingRule, Occasion, YearAccount
 from mulin.apps.culture.queries import associations as queries
-from mulin.apps.culture.rules import filing
+from mulin.apps.culture.rules import associations
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups import actions as groups
 from mulin.core.groups.models import Group, GroupKind, Membership
 from mulin.core.groups.queries import list_office_holders, may_manage_group
-from mulin.core.notifications import personal
+from mulin.core.notifications import private_notices
 from mulin.core.people.consent import may_be_under_14
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.places.normal import build_name_key, collapse_whitespace
+from mulin.core.places.normalization import build_name_key, collapse_whitespace
+from mulin.core.places.optimistic_locking import compute_row_fingerprint
 from mulin.core.places.permission import require_permission_at
-from mulin.core.places.version import compute_row_fingerprint
 from mulin.core.records import idempotency
 from mulin.core.records.days import to_local_date
 from mulin.core.records.locking import lock_row_or_404
@@ -65,11 +65,13 @@ def lock_association(number: str, by: Viewer, verb: str = KEEP) -> Association:
 
 
 def _require_not_closed(row: Association) -> None:
-    require(row.state != filing.CLOSED, _("%(name)s已经解散了。") % {"name": row})
+    require(row.state != associations.CLOSED, _("%(name)s已经解散了。") % {"name": row})
 
 
 def _apply_association_transition(writer: RegisterWriter, row: Association, verb: str, **facts: Any) -> None:
-    row.state = filing.fold_association_state([*(line.verb for line in writer.list_thread_entries(row.thread)), verb])
+    row.state = associations.fold_association_state(
+        [*(line.verb for line in writer.list_thread_entries(row.thread)), verb]
+    )
     writer.add_entry(row.thread, verb, facts)
     row.save()
     writer.update_thread(row.thread, state=row.state)
@@ -81,7 +83,7 @@ def _find_unfiled_namesake(name: str, path: str) -> Group | None:
         name_key=build_name_key(name, groups.LONGEST_NAME), place_path=path, ended_on=None
     ).first()
     if same is not None:
-        require(same.kind in {GroupKind.ASSOCIATION, GroupKind.TEAM}, filing.EXCLUDED)
+        require(same.kind in {GroupKind.ASSOCIATION, GroupKind.TEAM}, associations.EXCLUDED)
         if known := queries.get_association_queryset().filter(group=same).first():
             raise Refusal(_("这里已经有“%(name)s”了：%(number)s。") % {"name": known, "number": known.number})
     return same
@@ -94,20 +96,20 @@ def found_association(
     leader: Person,
     by: Viewer,
     now: datetime,
-    founders: str = filing.NEIGHBOURS,
+    founders: str = associations.NEIGHBOURS,
     members: Sequence[Person] = (),
     key: str = "",
 ) -> Association:
     """Create an association as an idea, with a number and a public page at once so that others can join."""
     require_permission_at(by, RUN, place.path)
-    filing.require_resident_founders(founders, about.name)
+    associations.require_resident_founders(founders, about.name)
     with write_to_register(by=by, now=now) as writer:
         if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return queries.get_association_queryset().get(thread__number=earlier)
         Place.objects.select_for_update(no_key=True).get(pk=place.pk)  # two of one name would both find none
         group = _find_unfiled_namesake(about.name, place.path)
         thread = writer.open_thread(
-            kind=THREAD, place_code=place.code, place_path=place.path, state=filing.IDEA, year=to_local_date(now).year,
+            kind=THREAD, place_code=place.code, place_path=place.path, state=associations.IDEA, year=to_local_date(now).year,
             title=collapse_whitespace(about.name), public=True,
         )  # fmt: skip
         new = group is None
@@ -149,10 +151,10 @@ def update_association(
             raise Changed(_("您打开以后，有人改过这个组织。您写的还在，请对照新的内容再保存一次。"))
         group, name = row.group, collapse_whitespace(about.name)
         if (name, about.kind, about.field) != (group.name, row.kind, row.field):
-            allowed = row.state == filing.IDEA or by.can(FILE, group.place_path)
+            allowed = row.state == associations.IDEA or by.can(FILE, group.place_path)
             require(allowed, _("名称、类别和领域是备过案的，要改请找街道。"))
             if build_name_key(name, groups.LONGEST_NAME) != group.name_key:
-                filing.require_resident_founders(filing.NEIGHBOURS, name)
+                associations.require_resident_founders(associations.NEIGHBOURS, name)
                 require(not _find_unfiled_namesake(name, group.place_path), _("这里已经有一个同名的组织了。"))
             writer.add_entry(row.thread, "association_changed", {"kind": about.kind, "field": about.field})
             writer.update_thread(row.thread, title=name)
@@ -213,8 +215,8 @@ def remove_association_member(*, number: str, person: Person, by: Viewer, now: d
 def _notify_officers(row: Association, text: str, by: Viewer, now: datetime) -> None:
     held = list_office_holders(row.group, to_local_date(now)).select_related("person")
     people = dict.fromkeys(office.person for office in held if office.person)
-    personal.queue_personal_notes(
-        [personal.PersonalNote(person, row.number, text) for person in people], by=by, now=now
+    private_notices.queue_personal_notes(
+        [private_notices.PersonalNote(person, row.number, text) for person in people], by=by, now=now
     )
 
 
@@ -224,10 +226,13 @@ def request_association_filing(*, number: str, by: Viewer, now: datetime) -> Non
     Only the number of members is checked now; the sub-district checks the documents.
     """
     with write_to_register(by=by, now=now) as writer:
-        row, terms = lock_association(number, by), queries.get_filing_requirements(filing.FILED, to_local_date(now))
+        row, terms = (
+            lock_association(number, by),
+            queries.get_filing_requirements(associations.FILED, to_local_date(now)),
+        )
         if row.applied_at is None:
             # The required funds and documents are passed as if present, so that only the member count can fail.
-            filing.require_filing_requirements_met(
+            associations.require_filing_requirements_met(
                 terms, members=queries.list_current_memberships(row).count(), fen=terms.fen, papers=terms.papers
             )
             row.applied_at, row.why = now, ""
@@ -262,9 +267,9 @@ def record_association_filing(
         require(not may_manage_group(by, row.group, today), _("您在这个社团里任职，请别的同事来办。"))
         members = queries.list_current_memberships(row).count()
         row.applied_at, row.why = None, ""
-        if step == filing.REGISTERED:
+        if step == associations.REGISTERED:
             require(not row.filed_on or row.filed_on <= day, _("登记的日子不能比备案早。"))
-            row.registered_on, row.credit_code = day, filing.parse_credit_code(code)
+            row.registered_on, row.credit_code = day, associations.parse_credit_code(code)
             taken = Association.objects.filter(credit_code=row.credit_code).exclude(pk=row.pk)
             require(not taken.exists(), _("这个代码是另一个社团的。"))
         else:
@@ -273,7 +278,7 @@ def record_association_filing(
         _apply_association_transition(
             writer, row, f"association_{step}", on=day.isoformat(), members=members, fen=fen, terms=asked
         )
-        filing.require_filing_requirements_met(terms, members=members, fen=fen, papers=papers)
+        associations.require_filing_requirements_met(terms, members=members, fen=fen, papers=papers)
         if day == today:
             _notify_officers(row, _("%(name)s：%(state)s。") % {"name": row, "state": row.get_state_display()}, by, now)
 
@@ -299,9 +304,9 @@ def suspend_or_close_association(*, number: str, why: str, for_good: bool, by: V
         was, row.why, row.applied_at = row.state, collapse_whitespace(why), None
         _apply_association_transition(writer, row, "association_closed" if for_good else "association_asleep")
         if for_good:
-            require(was == filing.IDEA or by.can(FILE, row.group.place_path), _("备过案的社团要由街道办解散。"))
+            require(was == associations.IDEA or by.can(FILE, row.group.place_path), _("备过案的社团要由街道办解散。"))
             _notify_officers(row, _("%(name)s：%(state)s。") % {"name": row, "state": row.get_state_display()}, by, now)
-            if was != filing.IDEA:
+            if was != associations.IDEA:
                 _store_annual_account(writer, row, to_local_date(now).year)
             if row.group.ended_on is None:
                 groups.dissolve_group(group=row.group, by=SYSTEM, now=now)
@@ -311,7 +316,7 @@ def _store_annual_account(writer: RegisterWriter, row: Association, year: int) -
     today = to_local_date(writer.now)
     figures, whole = (
         asdict(queries.compute_annual_figures(row, year, today)),
-        year < today.year or row.state == filing.CLOSED,
+        year < today.year or row.state == associations.CLOSED,
     )
     if not row.accounts.filter(year=year, figures=canon.to_canonical_json(figures), whole=whole).exists():
         said = {"figures": canon.to_canonical_json(figures), "whole": whole, "posted_on": today}
@@ -334,7 +339,7 @@ def post_annual_account(*, number: str, year: int, by: Viewer, now: datetime) ->
 
 
 def set_filing_requirements(
-    *, step: str, terms: filing.FilingRequirements, by: Viewer, now: datetime, key: str = ""
+    *, step: str, terms: associations.FilingRequirements, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Store the local requirements for filing or registering an association.
 

@@ -15,14 +15,14 @@ from django.utils.crypto import constant_time_compare
 from django.utils.translation import gettext as _
 
 from mulin import canon
-from mulin.apps.culture.actions import places, signing
-from mulin.apps.culture.actions.holding import ActivityTransaction, activity_transaction, format_spoken_time
-from mulin.apps.culture.actions.placed_notices import notify_of_places
+from mulin.apps.culture.actions import lottery, sign_ups
+from mulin.apps.culture.actions.locking import ActivityTransaction, activity_transaction, format_spoken_time
+from mulin.apps.culture.actions.place_notices import notify_of_places
 from mulin.apps.culture.models import Activity, Occasion, SignUp
-from mulin.apps.culture.queries import lists, unchecked
+from mulin.apps.culture.queries import cardless_review, sign_up_lists
 from mulin.apps.culture.queries.activities import ACTIVE
-from mulin.apps.culture.rules import wording
-from mulin.apps.culture.rules.unchecked import MOST_UNCHECKED
+from mulin.apps.culture.rules import formatting
+from mulin.apps.culture.rules.cardless_limits import MOST_UNCHECKED
 from mulin.core.access import tokens
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people import guests
@@ -59,12 +59,14 @@ def choose_sign_up_state(held: ActivityTransaction, shift: Occasion | None) -> s
     """Return the state that one more sign-up for the activity or shift would get now."""
     activity = held.activity
     if shift or activity.places is None:
-        room = unchecked.count_public_places(activity, shift, held.writer.now)
+        room = cardless_review.count_public_places(activity, shift, held.writer.now)
         taken = activity.sign_ups.filter(occasion=shift, state__in=ACTIVE).count()
         return State.FULL if room is not None and taken >= room else State.IN
     if activity.stage == Stage.OPEN:
         return State.ENTERED
-    return State.IN if activity.stage != Stage.CLOSED and lists.count_free_places(activity) > 0 else State.WAITING
+    return (
+        State.IN if activity.stage != Stage.CLOSED and sign_up_lists.count_free_places(activity) > 0 else State.WAITING
+    )
 
 
 def resolve_pending_sign_up(held: ActivityTransaction, row: SignUp, state: str) -> None:
@@ -72,26 +74,26 @@ def resolve_pending_sign_up(held: ActivityTransaction, row: SignUp, state: str) 
     row.state = state
     row.save(update_fields=["state"])
     if state == State.FULL:
-        held.notify_people([(row.person, places.about(row), "核对到您的时候已经满了，没有报上，对不起。")])
+        held.notify_people([(row.person, lottery.about(row), "核对到您的时候已经满了，没有报上，对不起。")])
     elif row.occasion:
         held.notify_people(
-            [(row.person, places.about(row), f"报上了，请{format_spoken_time(row.occasion.starts_at)}来帮忙。")]
+            [(row.person, lottery.about(row), f"报上了，请{format_spoken_time(row.occasion.starts_at)}来帮忙。")]
         )
     elif state == State.IN and held.activity.stage == Stage.DRAWN:
-        held.notify_people([(row.person, places.about(row), f"还有空位，报名号{row.code}有名额了。")])
+        held.notify_people([(row.person, lottery.about(row), f"还有空位，报名号{row.code}有名额了。")])
     elif state == State.IN:
         notify_of_places(held, [row])
 
 
 def _is_below_unchecked_limit(held: ActivityTransaction, shift: Occasion | None) -> bool:
-    limit = unchecked.find_unchecked_limit(held.activity, shift, held.writer.now)
+    limit = cardless_review.find_unchecked_limit(held.activity, shift, held.writer.now)
     counting = held.activity.sign_ups.filter(occasion=shift, unchecked=True, state__in=ACTIVE)
     return limit is None or counting.count() < limit
 
 
 def admit_pending_sign_ups(held: ActivityTransaction, shift: Occasion | None) -> None:
     """Activate a list's earliest pending sign-ups, up to the limit on unchecked sign-ups."""
-    rows = unchecked.list_unchecked_sign_ups(held.writer.now).filter(
+    rows = cardless_review.list_unchecked_sign_ups(held.writer.now).filter(
         activity=held.activity, occasion=shift, state=State.PENDING
     )
     for row in rows.select_related("person", "occasion"):
@@ -107,7 +109,7 @@ def _require_sign_up_open(held: ActivityTransaction, shift: Occasion | None) -> 
     else:
         require(held.activity.traits.signs_up, _("这个活动不用报名，来就是了。"))
         require(held.list_upcoming_occasions().exists(), _("这个活动已经办完或者取消了。"))
-    waiting = unchecked.list_unchecked_sign_ups(held.writer.now).filter(activity=held.activity, occasion=shift)
+    waiting = cardless_review.list_unchecked_sign_ups(held.writer.now).filter(activity=held.activity, occasion=shift)
     require(waiting.count() < MOST_UNCHECKED, _("等社区核对的报名太多了。请打电话或者到窗口报名。"))
 
 
@@ -128,17 +130,17 @@ def sign_up_without_card(
         activity, shift = held.activity, None if order is None else held.get_occasion(order)
         require(door.strip() and len(door) <= LONGEST_DOOR and phone.strip(), _("请写上门牌和电话。"))
         _require_sign_up_open(held, shift)
-        places.advance_lottery(held)
+        lottery.advance_lottery(held)
         admit_pending_sign_ups(held, shift)
         state = choose_sign_up_state(held, shift)
         full = _("这一场的帮手已经够了，谢谢您。请看看别的场次。") if shift else _("场地坐不下了，已经报满了。")
         require(state != State.FULL, full)
         # Always a new guest: matching the name would reveal who lives here or has signed up.
         guest = guests.create_guest(name=name, phone=phone, place_path=activity.place_path, now=now)
-        agreed = {"purpose": Purpose.CONTACT, "subject": number, "wording": wording.describe_consent()}
+        agreed = {"purpose": Purpose.CONTACT, "subject": number, "wording": formatting.describe_consent()}
         Consent.objects.create(person=guest, given_at=now, recorded_by=by.ref, **agreed)
         receipt = SignUpReceipt(
-            signing.pick_sign_up_code(set(activity.sign_ups.values_list("code", flat=True))), secret
+            sign_ups.pick_sign_up_code(set(activity.sign_ups.values_list("code", flat=True))), secret
         )
         SignUp.objects.create(
             activity=activity,
@@ -168,7 +170,7 @@ def accept_offer_by_receipt(*, number: str, receipt: SignUpReceipt, by: Viewer, 
     with activity_transaction(number, by=by, now=now, check_permission=False):
         row = _get_sign_up_or_404(number, receipt)
         require(row.state != State.PENDING, _("还没有轮到这个报名号。"))
-        signing.accept_offered_place(number=number, code=row.code, by=SYSTEM, now=now)
+        sign_ups.accept_offered_place(number=number, code=row.code, by=SYSTEM, now=now)
 
 
 def cancel_sign_up_by_receipt(*, number: str, receipt: SignUpReceipt, by: Viewer, now: datetime) -> None:
@@ -176,6 +178,6 @@ def cancel_sign_up_by_receipt(*, number: str, receipt: SignUpReceipt, by: Viewer
     with activity_transaction(number, by=by, now=now, check_permission=False):
         row = _get_sign_up_or_404(number, receipt)
         SignUp.objects.filter(pk=row.pk, state=State.PENDING).update(state=State.GONE)
-        signing.cancel_sign_up(number=number, code=row.code, by=SYSTEM, now=now)
+        sign_ups.cancel_sign_up(number=number, code=row.code, by=SYSTEM, now=now)
     with activity_transaction(number, by=SYSTEM, now=now) as held:  # anew, because leaving may have moved the list on
         admit_pending_sign_ups(held, row.occasion)

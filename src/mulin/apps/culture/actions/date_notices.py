@@ -8,12 +8,12 @@ from datetime import datetime, timedelta
 from django.db.models import Q
 from django.urls import reverse
 
-from mulin.apps.culture.actions.holding import ActivityTransaction, format_leader_vacancy_key
+from mulin.apps.culture.actions.locking import ActivityTransaction, format_leader_vacancy_key
 from mulin.apps.culture.models import Activity, Occasion
 from mulin.apps.culture.queries.activities import ACTIVE
 from mulin.core.groups.models import Membership, Office
 from mulin.core.groups.queries import filter_offices_held_on
-from mulin.core.notifications import appointments, hearing, personal, watching
+from mulin.core.notifications import appointments, arrangement_checks, delivery_records, private_notices
 from mulin.core.notifications.appointments import AppointmentSubject, DateChange
 from mulin.core.notifications.date_wording import DateWordingStyle, Phrase, Slot
 from mulin.core.notifications.models import Notification, Setback
@@ -112,14 +112,14 @@ def word_vacancy(title: str) -> str:
 def announce_leader(held: ActivityTransaction, former_title: str) -> None:
     """Tell those on the list that it has another leader, whose name is not public, in place of earlier such news."""
     activity, now = held.activity, held.writer.now
-    about = watching.format_setback_reference(format_leader_vacancy_key(activity))
-    personal.withdraw_pending_notes([about], now=now)
+    about = arrangement_checks.format_setback_reference(format_leader_vacancy_key(activity))
+    private_notices.withdraw_pending_notes([about], now=now)
     if activity.leader is None or not held.list_upcoming_occasions().exists():
         return
     listed = activity.sign_ups.filter(Q(occasion=None) | Q(occasion__ends_at__gt=now), state__in=ACTIVE)
     people = Person.with_guests.filter(pk__in=listed.values("person")).exclude(pk=activity.leader.pk).order_by("pk")
     sought = Notification.objects.filter(person__in=listed.values("person"), text=word_vacancy(former_title))
-    hearing.lapse_waiting(sought, now)
+    delivery_records.lapse_waiting(sought, now)
     held.notify_people((person, about, "老师或带队人有调整，已经安排好了。") for person in people)
 
 

@@ -14,9 +14,9 @@ from typing import Any
 from django.db.models import Max, Q
 from django.utils.translation import gettext as _
 
-from mulin.apps.culture.actions import closing
+from mulin.apps.culture.actions import sign_up_deadline
 from mulin.apps.culture.actions.date_notices import get_occasion_slot, notify_date_changes
-from mulin.apps.culture.actions.holding import (
+from mulin.apps.culture.actions.locking import (
     CANCELLED,
     PLANNED,
     ActivityTransaction,
@@ -26,13 +26,13 @@ from mulin.apps.culture.actions.holding import (
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.queries.activities import build_occasions_filter
 from mulin.core.gate import Viewer
-from mulin.core.language import format_short_date
-from mulin.core.meetings.actions.calling import clean_required_line
-from mulin.core.notifications import personal
+from mulin.core.i18n.language import format_short_date
+from mulin.core.meetings.actions.scheduling import clean_required_line
+from mulin.core.notifications import private_notices
 from mulin.core.people import availability
 from mulin.core.places import bookings
 from mulin.core.places.models import Facility
-from mulin.core.places.normal import collapse_whitespace
+from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 from mulin.core.records.writing import format_chain_timestamp
 from mulin.core.refusals import Refusal, require
@@ -153,7 +153,7 @@ def add_occasions(*, number: str, when: Sequence[OccasionPlan], by: Viewer, now:
         if held.is_replay:
             return
         require(when, _("请写哪一天、几点到几点。"))
-        closing.bring_deadline_forward(held, min(one.starts for one in when))
+        sign_up_deadline.bring_deadline_forward(held, min(one.starts for one in when))
         last = held.activity.occasions.aggregate(last=Max("order"))["last"] or 0
         held.writer.add_entry(
             held.activity.thread, "occasions_added", {"occasions": create_occasions(held, when, first=last + 1)}
@@ -183,7 +183,7 @@ def _apply_occasion_move(held: ActivityTransaction, row: Occasion, to: OccasionP
     activity, now, before = held.activity, held.writer.now, get_occasion_slot(row)
     was = row.starts_at
     require(not row.came, _("这一场已经点过名，不能再改时间和地方。"))
-    closing.bring_deadline_forward(held, to.starts)
+    sign_up_deadline.bring_deadline_forward(held, to.starts)
     _validate_occasion(activity, to, now)
     _require_rooms_free(activity, [to], list(activity.occasions.exclude(pk=row.pk).select_related("room")))
     same = (row.starts_at, row.ends_at, row.room, row.spot) == (
@@ -210,7 +210,7 @@ def _apply_occasion_move(held: ActivityTransaction, row: Occasion, to: OccasionP
     busy = _release_busy_helpers(held, row)
     notify_date_changes(held, [(row, before)])
     text = f"原定{format_spoken_time(was)}的一场改在{format_spoken_time(row.starts_at)}。那时您另有安排，这一场就不请您帮忙了。"
-    held.notify_people((one.person, personal.format_arrangement_reference("CC", row.uuid), text) for one in busy)
+    held.notify_people((one.person, private_notices.format_arrangement_reference("CC", row.uuid), text) for one in busy)
 
 
 def move_occasion(

@@ -15,7 +15,7 @@ from django.db import transaction
 from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
-from mulin.apps.culture import film_parts, films
+from mulin.apps.culture import recording_storage, upload_parts
 from mulin.apps.culture.models import Activity, Lesson, Upload
 from mulin.apps.culture.rules import captions
 from mulin.core import gate, jobs, storage
@@ -25,9 +25,9 @@ from mulin.core.people.actions.consents import record_consent
 from mulin.core.people.models import Person, Purpose
 from mulin.core.people.queries import has_consented, needs_guardian_consent
 from mulin.core.places.models import Place
-from mulin.core.places.normal import collapse_whitespace
+from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.places.optimistic_locking import compute_row_fingerprint
 from mulin.core.places.permission import require_permission_at
-from mulin.core.places.version import compute_row_fingerprint
 from mulin.core.records import idempotency
 from mulin.core.records.days import to_local_date
 from mulin.core.records.locking import lock_row_or_404
@@ -134,7 +134,7 @@ def set_lesson_captions(*, number: str, data: bytes, by: Viewer) -> None:
 def discard_lesson_uploads(row: Lesson) -> None:
     """Delete a locked lesson's unfinished uploads, and their files after the commit."""
     for upload in Upload.objects.filter(lesson=row):
-        transaction.on_commit(partial(film_parts.discard_upload_files, upload.uuid), robust=True)
+        transaction.on_commit(partial(upload_parts.discard_upload_files, upload.uuid), robust=True)
         upload.delete()
 
 
@@ -180,7 +180,7 @@ def publish_lesson(*, number: str, by: Viewer, now: datetime) -> None:
         require(by.ref not in row.writers.split(), _("这一课您写过，要请别人看过才能发布。"))
         row.published_at = row.published_at or now
         _apply_lesson_transition(writer, row, "lesson_published", content=row.digest)
-        if films.get_proxy_folder() and (row.film or row.sound):
+        if recording_storage.get_proxy_folder() and (row.film or row.sound):
             jobs.enqueue_job(OFFER, by=by, now=now)
 
 
@@ -232,11 +232,11 @@ def list_recording_names(*, published: bool) -> set[str]:
 
 def withdraw_unpublished_recordings() -> None:
     """Remove from the proxy every recording that no published lesson uses."""
-    films.prune_proxy_folder(list_recording_names(published=True))
+    recording_storage.prune_proxy_folder(list_recording_names(published=True))
 
 
 def delete_unused_recordings(*names: str) -> None:
     """Delete the named recordings unless a lesson still uses them; the sweep deletes any that fail here."""
     withdraw_unpublished_recordings()
     for name in set(names) - list_recording_names(published=False) - {""}:
-        storage.delete_file(films.get_recording_storage_name(name))
+        storage.delete_file(recording_storage.get_recording_storage_name(name))

@@ -7,10 +7,10 @@ from datetime import date, datetime
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.culture.actions.holding import ActivityTransaction
+from mulin.apps.culture.actions.locking import ActivityTransaction
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.policies import RUN_PERMISSION
-from mulin.apps.culture.queries import lists
+from mulin.apps.culture.queries import sign_up_lists
 from mulin.core.gate import Viewer
 from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.refusals import require
@@ -50,9 +50,9 @@ def add_sign_ups_to_draw(held: ActivityTransaction, codes: Collection[str]) -> N
     rows = activity.sign_ups.filter(code__in=codes, state=SignUp.State.WAITING)
     if not (can_add_paper_to_draw(activity, held.writer.by, held.writer.now) and rows.exists()):
         return
-    losses = lists.count_lost_draws(rows.values("person"))
+    losses = sign_up_lists.count_lost_draws(rows.values("person"))
     for code, person in list(rows.filter(first=True).values_list("code", "person")):
         rows.filter(code=code).update(state=SignUp.State.ENTERED, slips=1 + losses.get(person or 0, 0))
-    tickets = lists.list_lottery_tickets(activity)
+    tickets = sign_up_lists.list_lottery_tickets(activity)
     facts = {"codes": len(tickets), "people": sum(one.people for one in tickets), "places": activity.drawn_for}
     held.writer.add_entry(activity.thread, "sign_up_closed", facts | {"list": sample.list_hash(tickets)})

@@ -13,8 +13,7 @@ from mulin.apps.culture import policies
 from mulin.apps.culture.actions import dates
 from mulin.apps.culture.actions.date_notices import announce_leader
 from mulin.apps.culture.actions.dates import OccasionPlan
-from mulin.apps.culture.actions.enrolling import get_or_create_participant
-from mulin.apps.culture.actions.holding import (
+from mulin.apps.culture.actions.locking import (
     CANCELLED,
     PLANNED,
     REPORTED,
@@ -23,13 +22,14 @@ from mulin.apps.culture.actions.holding import (
     activity_transaction,
     format_leader_vacancy_key,
 )
+from mulin.apps.culture.actions.participants import get_or_create_participant
 from mulin.apps.culture.models import Activity, Occasion
 from mulin.apps.culture.queries.activities import build_occasions_filter
-from mulin.apps.culture.rules import kinds, window
+from mulin.apps.culture.rules import kinds, sign_up_period
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups import queries as groups
 from mulin.core.groups.models import Group
-from mulin.core.meetings.actions.calling import clean_long_text, clean_required_line
+from mulin.core.meetings.actions.scheduling import clean_long_text, clean_required_line
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.life_events import fill_vacancy
 from mulin.core.people.models import Person
@@ -90,7 +90,7 @@ def _open_sign_up_period(activity: Activity, seats: PlaceSettings, when: Sequenc
         require(seats == PlaceSettings(), _("这一类活动不用报名，来就是了。名额和截止时间请空着，或者换一类。"))
         return
     first = min(one.starts for one in when)
-    closes_at = seats.closes_at or window.compute_default_deadline(first, now)
+    closes_at = seats.closes_at or sign_up_period.compute_default_deadline(first, now)
     room = min((one.room.capacity for one in when if one.room and one.room.capacity), default=None)
     places = seats.places or (room if closes_at else None)
     if places is None:
@@ -100,7 +100,11 @@ def _open_sign_up_period(activity: Activity, seats: PlaceSettings, when: Sequenc
     require(closes_at, _("限名额的活动要留出报名和抽签的时间，最晚在头一次的前一天截止。"))
     assert closes_at is not None  # noqa: S101 - just insisted on
     require(closes_at >= now + timedelta(hours=1), _("报名截止的时间已经过了，或者不到一小时。请往后定。"))
-    activity.places, activity.kept, activity.words = places, seats.kept, window.normalize_draw_phrase(seats.words)
+    activity.places, activity.kept, activity.words = (
+        places,
+        seats.kept,
+        sign_up_period.normalize_draw_phrase(seats.words),
+    )
     activity.stage, activity.closes_at, activity.look_at = Activity.Stage.OPEN, closes_at, closes_at
 
 

@@ -13,24 +13,24 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import ngettext, pgettext_lazy
 
 from mulin.apps.culture import arrangements
-from mulin.apps.culture.actions import closing, dates, places, planning, rolls
-from mulin.apps.culture.desk.step_actions import ActivityDesk, build_activity_state_cell, list_activity_history
+from mulin.apps.culture.actions import attendance, dates, lottery, planning, sign_up_deadline
+from mulin.apps.culture.desk.activity_desk import ActivityDesk, build_activity_state_cell, list_activity_history
 from mulin.apps.culture.forms import planning as forms
-from mulin.apps.culture.forms.step import ActivityActionForm
+from mulin.apps.culture.forms.step_form import ActivityActionForm
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.policies import RUN_PERMISSION
-from mulin.apps.culture.queries import activities, lists
+from mulin.apps.culture.queries import activities, sign_up_lists
 from mulin.apps.culture.queries.activities import ProgrammeSlot
 from mulin.apps.culture.rules import kinds
 from mulin.apps.culture.rules.money import KINDS as MONEY
 from mulin.core import gate
-from mulin.core.exports import NOBODY
+from mulin.core.exports.disclosure import NOBODY
 from mulin.core.groups.queries import list_groups_managed_by
-from mulin.core.notifications.setback_desk import add_dependency_check
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.places.queries import list_communities
 from mulin.core.records import money
 from mulin.core.records.days import ZONE, to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
     ActionSubject,
@@ -173,7 +173,7 @@ def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -
         "posted": plan(
             _("张贴抽签结果"),
             ActivityActionForm,
-            places.record_draw_posted,
+            lottery.record_draw_posted,
             offered=row.stage == Activity.Stage.DRAWN and not row.posted_on,
             note=_("请先打印并张贴。张贴日期记入公开台账。"),
             button=_("确认已张贴"),
@@ -196,7 +196,7 @@ def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -
         "places": plan(
             _("调整名额"),
             forms.PlaceCountsForm,
-            places.change_place_counts,
+            lottery.change_place_counts,
             offered=bool(row.places),
             note=_("名额公开。抽签后增加的名额，按顺序给候补的人。"),
             frequent=True,
@@ -205,7 +205,7 @@ def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -
         "closing": plan(
             _("调整报名截止时间"),
             forms.SignUpDeadlineForm,
-            closing.change_sign_up_deadline,
+            sign_up_deadline.change_sign_up_deadline,
             offered=row.stage == Activity.Stage.OPEN and file.open,
             note=_("新的时间记入公开台账，已报名的人会收到通知。贴出的通知请重新打印。"),
             icon="clock",
@@ -245,7 +245,7 @@ def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -
         "certify": close(
             _("开具学习证明"),
             ActivityActionForm,
-            rolls.issue_course_certificates,
+            attendance.issue_course_certificates,
             then=lambda _proofs: desk.url("paper", "certificate"),
             offered=bool(row.traits.learning and not file.open and file.outcome.came and not unrolled),
             note=_("为每位到过课的居民开一份，学时按点名册计算，随后打开打印文件。"),
@@ -301,7 +301,7 @@ def manage_activity(request: Request, number: str) -> HttpResponse:
             "current": [*(slot for slot in file.past if slot.unrolled), *file.coming][:DATES],
             "past": [slot for slot in file.past if not slot.unrolled][-DATES:],
             "latest": listed.select_related("person").order_by("-pk")[:LATEST] if row.traits.signs_up else [],
-            "sums": lists.compute_sign_up_totals(row) if row.traits.signs_up else None,
+            "sums": sign_up_lists.compute_sign_up_totals(row) if row.traits.signs_up else None,
             "real": money.build_money_table(file.money, MONEY),
             "planned": money.build_money_table(file.money, MONEY, planned=True),
             "history": list_activity_history(row),

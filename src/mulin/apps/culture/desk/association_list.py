@@ -12,27 +12,27 @@ from django.utils.translation import pgettext_lazy
 
 from mulin.apps.culture.actions import associations as actions
 from mulin.apps.culture.actions.associations import FILE, RUN
-from mulin.apps.culture.desk.step_actions import DOING, DONE, ENDED, WAITING
+from mulin.apps.culture.desk.activity_desk import DOING, DONE, ENDED, WAITING
 from mulin.apps.culture.forms import associations as typed
 from mulin.apps.culture.models import Association, FilingRule
 from mulin.apps.culture.queries import associations as queries
-from mulin.apps.culture.rules import filing
+from mulin.apps.culture.rules import associations
 from mulin.core.access.person_lookup import resolve_person_field
-from mulin.core.exports import NOBODY
+from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request
 from mulin.core.places.queries import list_permitted_places
+from mulin.core.web.pages import Request
 from mulin.core.workbench import Action, Cell, ChoiceFilter, Column, Export, Link, Listing, ListTab, SearchFilter
 from mulin.core.workbench.action_pages import Text
 
 APPLIED = "applied"
 STATES = {
-    filing.IDEA: (_("筹备中"), DOING),
+    associations.IDEA: (_("筹备中"), DOING),
     APPLIED: (_("待审核"), WAITING),
-    filing.FILED: (_("已备案"), DONE),
-    filing.REGISTERED: (_("已民政登记"), DONE),
-    filing.ASLEEP: (_("已暂停"), ENDED),
-    filing.CLOSED: (_("已解散"), ENDED),
+    associations.FILED: (_("已备案"), DONE),
+    associations.REGISTERED: (_("已民政登记"), DONE),
+    associations.ASLEEP: (_("已暂停"), ENDED),
+    associations.CLOSED: (_("已解散"), ENDED),
 }
 
 
@@ -42,11 +42,11 @@ def build_association_state_cell(row: Association) -> Cell:
     return Cell(word, style=style)
 
 
-def list_filing_requirements() -> list[tuple[Text, list[filing.FilingRequirements]]]:
+def list_filing_requirements() -> list[tuple[Text, list[associations.FilingRequirements]]]:
     """Return the requirements of each filing step, the newest local ones first and the defaults last."""
     local = list(FilingRule.objects.order_by("-starts_on", "-pk"))
     return [
-        (label, [*(one.terms for one in local if one.step == step), filing.DEFAULT_REQUIREMENTS[step]])
+        (label, [*(one.terms for one in local if one.step == step), associations.DEFAULT_REQUIREMENTS[step]])
         for step, label in FilingRule.Step.choices
     ]
 
@@ -59,7 +59,7 @@ def _filter_states(rows: QuerySet[Association], ticked: list[str]) -> QuerySet[A
 def _build_list_actions(by: Viewer) -> dict[str, Action]:
     def found(form: typed.FoundAssociationForm) -> str:
         said = {name: form.cleaned_data[name] for name in ("place", "founders", "key")}
-        filing.require_resident_founders(
+        associations.require_resident_founders(
             said["founders"], form.cleaned_data["name"]
         )  # before she is asked who is meant
         row = actions.found_association(
@@ -126,7 +126,7 @@ def build_association_listing(request: Request) -> Listing:
         ],
         views=[
             ListTab(_("全部")),
-            *(ListTab(STATES[name][0], f"?state={name}") for name in (filing.IDEA, APPLIED)),
+            *(ListTab(STATES[name][0], f"?state={name}") for name in (associations.IDEA, APPLIED)),
             ListTab(_("已备案或登记"), "?state=filed&state=registered"),
         ],
         filters=[

@@ -22,18 +22,18 @@ from mulin.apps.culture.desk.association_list import (
 from mulin.apps.culture.forms import associations as typed
 from mulin.apps.culture.models import Association, FilingRule
 from mulin.apps.culture.queries import associations as queries
-from mulin.apps.culture.rules import filing
+from mulin.apps.culture.rules import associations
 from mulin.core import gate
 from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_office_holders
-from mulin.core.notifications.setback_desk import add_dependency_check
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.people.models import Person
 from mulin.core.records import money
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Money
 from mulin.core.records.money_forms import MoneyForm, MoneyReversalForm
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, serve_list, serve_record
 from mulin.core.workbench.action_pages import Text
 from mulin.core.workbench.register_history import build_register_timeline
@@ -61,7 +61,7 @@ KINDS = {
 @declare_page_access(verb=RUN, post=True)
 def list_managed_associations(request: Request) -> HttpResponse:
     """List the associations where the viewer works, with the filing requirements."""
-    context = {"steps": list_filing_requirements(), "excluded": filing.EXCLUDED}
+    context = {"steps": list_filing_requirements(), "excluded": associations.EXCLUDED}
     return serve_list(request, build_association_listing(request), "culture/associations_desk.html", context)
 
 
@@ -85,7 +85,7 @@ def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRu
         "apply": build(
             _("申请备案"),
             lambda _form: actions.request_association_filing(**how),
-            offered=state == filing.IDEA and not row.applied_at,
+            offered=state == associations.IDEA and not row.applied_at,
             note=_("申请后请把材料送到街道。"),
             intro="culture/filing_intro.html",
             icon="send",
@@ -94,20 +94,22 @@ def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRu
             _("暂停活动"),
             lambda form: actions.suspend_or_close_association(for_good=False, **form.cleaned_data, **how),
             typed.AssociationReasonForm,
-            offered=state in filing.ACTIVE,
+            offered=state in associations.ACTIVE,
             note=_("须先取消还没办的场次。以后可以恢复。"),
             icon="pause",
         ),
         "wake": build(
             _("恢复活动"),
             lambda _form: actions.reactivate_association(**how),
-            offered=state == filing.ASLEEP,
+            offered=state == associations.ASLEEP,
             note=_("社团回到暂停以前的状态。"),
             icon="rotate-ccw",
         ),
     }
     if files:
-        found["file"] = file(_("审核备案"), filing.FILED, offered=state == filing.IDEA, button=_("备案通过"))
+        found["file"] = file(
+            _("审核备案"), associations.FILED, offered=state == associations.IDEA, button=_("备案通过")
+        )
         found["back"] = build(
             _("退回申请"),
             lambda form: actions.return_filing_request(**form.cleaned_data, **how),
@@ -116,13 +118,15 @@ def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRu
             note=_("负责人会收到通知，补齐后可以再申请。"),
             icon="undo-2",
         )
-        found["register"] = file(_("录入民政登记"), filing.REGISTERED, offered=state in {filing.IDEA, filing.FILED})
+        found["register"] = file(
+            _("录入民政登记"), associations.REGISTERED, offered=state in {associations.IDEA, associations.FILED}
+        )
     if files or staff:
         found["close"] = build(
             _("解散社团"),
             lambda form: actions.suspend_or_close_association(for_good=True, **form.cleaned_data, **how),
             typed.AssociationReasonForm,
-            offered=state != filing.CLOSED and (files or state == filing.IDEA),
+            offered=state != associations.CLOSED and (files or state == associations.IDEA),
             note=_("解散以后不能恢复。备过案的，今年的账会一起公示。"),
             icon="circle-x",
         )
@@ -131,7 +135,7 @@ def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRu
 
 def _build_member_actions(row: Association, by: Viewer, members: list[Person]) -> dict[str, Action]:
     how: dict[str, Any] = {"number": row.number, "by": by, "now": timezone.now()}
-    alive, build = row.state != filing.CLOSED, partial(Action, group=_("资料和成员"))
+    alive, build = row.state != associations.CLOSED, partial(Action, group=_("资料和成员"))
     told = {name: getattr(row, name) for name in PROFILE_FIELDS} | {"name": row.group.name, "phone": row.group.phone}
     found = {
         "describe": build(
@@ -193,7 +197,7 @@ def _build_money_actions(row: Association, by: Viewer, lines: list[Money], year:
             _("登记收支"),
             pay,
             partial(MoneyForm, kinds=KINDS),
-            offered=row.state != filing.CLOSED or by.can(RUN, row.group.place_path),
+            offered=row.state != associations.CLOSED or by.can(RUN, row.group.place_path),
             note=_("一场活动的钱记在那场活动里，这里会算上，不用再记。"),
             icon="piggy-bank",
         ),
@@ -234,14 +238,14 @@ def _build_account_year_context(request: Request, row: Association) -> dict[str,
 def _find_next_step(row: Association, *, lacking: int, owed: bool, files: bool) -> tuple[Text, str | Link]:
     if row.applied_at:
         return (_("核对材料，备案或退回。"), "file") if files else (_("请把材料送到街道，等待审核。"), "")
-    if row.state == filing.IDEA:
+    if row.state == associations.IDEA:
         if lacking > 0:
             text = ngettext("再有 %(n)s 位成员即可申请备案。", "再有 %(n)s 位成员即可申请备案。", lacking)
             return text % {"n": lacking}, "admit"
         return _("成员人数已够，可以申请备案。"), "apply"
     if owed:
         return _("去年的账目还没有公示。"), "post"
-    return "", _link_new_activity(row) if row.state in filing.ACTIVE else "wake"
+    return "", _link_new_activity(row) if row.state in associations.ACTIVE else "wake"
 
 
 def _link_new_activity(row: Association) -> Link:
@@ -270,7 +274,7 @@ def manage_association(request: Request, number: str) -> HttpResponse:
     offered |= {
         name: add_dependency_check(request, offered[name], row.group) for name in {"lead", "close"} & offered.keys()
     }
-    terms = queries.get_filing_requirements(filing.FILED, today, rules)
+    terms = queries.get_filing_requirements(associations.FILED, today, rules)
     turn, next_step = _find_next_step(
         row, lacking=terms.members - len(members), owed=year["owed"], files="file" in offered
     )
@@ -299,6 +303,6 @@ def manage_association(request: Request, number: str) -> HttpResponse:
         context=lambda: context | {"history": build_register_timeline(row.thread, ENTRIES)},
         layout="desk.html" if staff else "base.html",
     )
-    links = [_link_new_activity(row)] if row.state not in {filing.CLOSED, filing.ASLEEP} else []
+    links = [_link_new_activity(row)] if row.state not in {associations.CLOSED, associations.ASLEEP} else []
     links.append(Link(_("预览公开页面"), reverse("culture:association", args=[number]), "eye", _("资料和成员")))
     return serve_record(request, record, offered, next_step=next_step, links=links)

@@ -14,11 +14,11 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
-from mulin.apps.culture import ffmpeg, film_parts, films
+from mulin.apps.culture import ffmpeg, recording_storage, upload_parts
 from mulin.apps.culture.actions import lessons as actions
-from mulin.apps.culture.actions import uploading
+from mulin.apps.culture.actions import recording_uploads
 from mulin.apps.culture.actions.lessons import PUBLISH, WRITE
-from mulin.apps.culture.desk.step_actions import DOING, DONE, ENDED, WAITING
+from mulin.apps.culture.desk.activity_desk import DOING, DONE, ENDED, WAITING
 from mulin.apps.culture.forms import lessons as typed
 from mulin.apps.culture.forms.associations import resolve_typed_people
 from mulin.apps.culture.models import Activity, Lesson, Upload
@@ -26,12 +26,12 @@ from mulin.apps.culture.rules.captions import MAX_CAPTION_BYTES
 from mulin.apps.culture.rules.kinds import list_kinds_with_trait
 from mulin.apps.culture.views.lessons import build_player_context, get_lesson_or_404
 from mulin.core import gate
-from mulin.core.exports import NOBODY
+from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Kind
 from mulin.core.places.queries import list_permitted_places
 from mulin.core.refusals import Refusal
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
     Cell,
@@ -149,7 +149,9 @@ def _build_lesson_actions(row: Lesson, by: Viewer, *, waits: bool) -> dict[str, 
 
     def whole(form: forms.Form) -> None:
         file = form.cleaned_data["recording"]
-        uploading.receive_upload_chunk(size=file.size, mark=uuid.uuid4().hex, offset=0, data=file.chunks(), **how)
+        recording_uploads.receive_upload_chunk(
+            size=file.size, mark=uuid.uuid4().hex, offset=0, data=file.chunks(), **how
+        )
 
     found = {
         "save": Action(
@@ -248,8 +250,8 @@ def manage_lesson(request: Request, number: str) -> HttpResponse:
     context: dict[str, Any] = {
         "upload": upload,
         "converts": ffmpeg.is_ffmpeg_installed(),
-        "proxy": films.get_proxy_folder(),
-        "piece": uploading.CHUNK_BYTES,
+        "proxy": recording_storage.get_proxy_folder(),
+        "piece": recording_uploads.CHUNK_BYTES,
     }
     context |= build_player_context(row, desk=True) | {
         "turn": turn,
@@ -257,7 +259,7 @@ def manage_lesson(request: Request, number: str) -> HttpResponse:
         "media": _describe_media(row),
     }
     if upload:
-        have = film_parts.count_received_bytes(upload.uuid)
+        have = upload_parts.count_received_bytes(upload.uuid)
         context["percent"] = 100 * upload.done // (upload.steps or 1) if upload.whole else 100 * have // upload.size
     record = Record(
         title=row.title,
@@ -284,7 +286,9 @@ def upload_recording_chunk(request: Request, number: str) -> HttpResponse:
     said = form.cleaned_data
     data = file.chunks() if (file := said.pop("piece")) else ()
     try:
-        have = uploading.receive_upload_chunk(number=number, data=data, by=request.viewer, now=timezone.now(), **said)
+        have = recording_uploads.receive_upload_chunk(
+            number=number, data=data, by=request.viewer, now=timezone.now(), **said
+        )
     except Refusal as refusal:
         return JsonResponse({"refused": str(refusal)}, status=422)
     return JsonResponse({"have": have})

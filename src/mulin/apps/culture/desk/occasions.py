@@ -11,17 +11,17 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from mulin.apps.culture import policies
-from mulin.apps.culture.actions import dates, paper_sign_ups, rolls, signing
-from mulin.apps.culture.desk.step_actions import ActivityDesk, list_activity_history
+from mulin.apps.culture.actions import attendance, dates, paper_sign_ups, sign_ups
+from mulin.apps.culture.desk.activity_desk import ActivityDesk, list_activity_history
 from mulin.apps.culture.forms import planning as forms
-from mulin.apps.culture.forms.signing import AttendanceForm, ShiftSignUpForm
-from mulin.apps.culture.forms.step import ActivityActionForm
+from mulin.apps.culture.forms.sign_ups import AttendanceForm, ShiftSignUpForm
+from mulin.apps.culture.forms.step_form import ActivityActionForm
 from mulin.apps.culture.queries import activities
-from mulin.apps.culture.queries import rolls as roll_queries
+from mulin.apps.culture.queries import attendance as roll_queries
 from mulin.core import gate
-from mulin.core.notifications.setback_desk import add_dependency_check
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Link, Record, choose_base_template, serve_record
 
 
@@ -44,7 +44,7 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
         "roll": desk.build_action(
             _("更正点名册") if row.rolled_at else _("录入点名册"),
             AttendanceForm,
-            rolls.record_attendance,
+            attendance.record_attendance,
             offered=on and row.starts_at <= now,
             note=_("只公开到场人数。录错了可以更正。"),
             button=_("保存点名册"),
@@ -54,7 +54,7 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
         "confirm": desk.build_action(
             _("确认服务时长"),
             ActivityActionForm,
-            rolls.confirm_helper_shifts,
+            attendance.confirm_helper_shifts,
             offered=bool(waiting) and over and not wrote,
             note=_("您以自己的名义证明这几位确实帮了忙，时长随即转给爱心储蓄卡。"),
             intro="culture/confirm_intro.html",
@@ -63,7 +63,7 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
         "help": desk.build_action(
             _("登记帮手"),
             ShiftSignUpForm,
-            signing.sign_up_helpers,
+            sign_ups.sign_up_helpers,
             offered=gap > 0 or paper_fits,
             note=_("帮手的姓名不公开。"),
             icon="hand-heart",

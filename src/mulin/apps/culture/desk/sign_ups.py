@@ -11,18 +11,18 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import gettext_noop, pgettext_lazy
 
-from mulin.apps.culture.actions import offers, signing
+from mulin.apps.culture.actions import sign_ups, waiting_list_offers
+from mulin.apps.culture.desk.activity_desk import DOING, DONE, ENDED, WAITING, ActivityDesk
 from mulin.apps.culture.desk.contact_columns import build_contact_columns
-from mulin.apps.culture.desk.step_actions import DOING, DONE, ENDED, WAITING, ActivityDesk
-from mulin.apps.culture.forms.signing import CancelSignUpForm, CounterSignUpForm
+from mulin.apps.culture.forms.sign_ups import CancelSignUpForm, CounterSignUpForm
 from mulin.apps.culture.models import SignUp
-from mulin.apps.culture.queries import activities, lists
+from mulin.apps.culture.queries import activities, sign_up_lists
 from mulin.apps.culture.rules.codes import parse_sign_up_code
 from mulin.core import gate
-from mulin.core.exports import Disclosure, iter_column_uuids
+from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.people.calling import build_call_cell
+from mulin.core.people.call_button import build_call_cell
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
     Cell,
@@ -59,13 +59,13 @@ def _build_sign_up_state_cell(row: SignUp) -> Cell:
     return Cell(word, style=style, note=_("预留名额") if row.kept else "")
 
 
-def _find_party(desk: ActivityDesk, typed: str) -> lists.SignUpParty | None:
+def _find_party(desk: ActivityDesk, typed: str) -> sign_up_lists.SignUpParty | None:
     row, code = desk.file.row, parse_sign_up_code(typed)
-    found = lists.find_parties_for_viewer(row, desk.request.viewer, code) if code else []
+    found = sign_up_lists.find_parties_for_viewer(row, desk.request.viewer, code) if code else []
     return next((one for one in found if (one.head.code, one.head.activity_id) == (code, row.pk)), None)
 
 
-def _serve_party_page(desk: ActivityDesk, party: lists.SignUpParty) -> HttpResponse:
+def _serve_party_page(desk: ActivityDesk, party: sign_up_lists.SignUpParty) -> HttpResponse:
     request, head = desk.request, party.head
     how: dict[str, Any] = {
         "number": desk.file.row.number,
@@ -76,7 +76,7 @@ def _serve_party_page(desk: ActivityDesk, party: lists.SignUpParty) -> HttpRespo
     actions = {
         "accept": Action(
             _("确认递补"),
-            lambda _form: signing.accept_offered_place(**how),
+            lambda _form: sign_ups.accept_offered_place(**how),
             forms.Form,
             offered=head.state == SignUp.State.OFFERED,
             note=_("本人答复要这个名额后再确认。"),
@@ -84,14 +84,14 @@ def _serve_party_page(desk: ActivityDesk, party: lists.SignUpParty) -> HttpRespo
         ),
         "told": Action(
             _("已通知，等本人回话"),
-            lambda _form: offers.record_offer_told(**how),
+            lambda _form: waiting_list_offers.record_offer_told(**how),
             offered=head.state == SignUp.State.OFFERED and head.untold,
             note=_("请告诉本人：下一个工作日下班以前回话，最晚不过活动开始。过时名额给下一位。"),
             icon="phone",
         ),
         "give_back": Action(
             _("取消报名"),
-            lambda form: signing.cancel_sign_up(only=form.cleaned_data.get("only", ""), **how),
+            lambda form: sign_ups.cancel_sign_up(only=form.cleaned_data.get("only", ""), **how),
             lambda *sent: CancelSignUpForm(*sent, party=party.active),
             offered=bool(party.active) and desk.file.open,
             note=_("空出的名额按顺序给候补的人，不能撤回。"),
@@ -188,7 +188,7 @@ def list_activity_sign_ups(request: Request, number: str) -> HttpResponse:
     come = desk.build_action(
         _("登记报名"),
         CounterSignUpForm,
-        signing.sign_up_party,
+        sign_ups.sign_up_party,
         then=lambda code: desk.url("sign_ups", do="come", last=code),
         offered=row.traits.signs_up and file.open,
         note=_("只公开报名号，不公开姓名。保存后可以打印报名条，并接着登记下一位。"),
@@ -199,7 +199,7 @@ def list_activity_sign_ups(request: Request, number: str) -> HttpResponse:
     listing = Listing(
         title=TITLE,
         subtitle=_("报名 %(all)s 位，有名额 %(placed)s 位，候补 %(waiting)s 位。")
-        % lists.compute_sign_up_totals(row)._asdict(),
+        % sign_up_lists.compute_sign_up_totals(row)._asdict(),
         parent=desk.parent,
         rows=rows.order_by(F("rank").asc(nulls_last=True), "pk"),
         columns=_build_columns(desk, Column(_("抽签顺序"), "rank", sort="rank", numeric=True)),

@@ -15,15 +15,15 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.culture.actions.associations import AssociationProfile
 from mulin.apps.culture.models import Association, FilingRule
 from mulin.apps.culture.queries import associations as queries
-from mulin.apps.culture.rules import filing
+from mulin.apps.culture.rules import associations
 from mulin.core.access.person_lookup import get_person_by_typed_text
-from mulin.core.fields import AmountField, DayField, PhoneField, TokenField, WholeNumberField
+from mulin.core.forms.fields import AmountField, DayField, PhoneField, TokenField, WholeNumberField
 from mulin.core.gate import Viewer
+from mulin.core.i18n.stored_titles import translate_stored_text
 from mulin.core.people.models import Person
-from mulin.core.places.choosing import PlaceChoicesMixin
+from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
 from mulin.core.refusals import Refusal, require
-from mulin.core.retelling import translate_stored_text
 
 MOST_NAMES, MOST_PAPERS = 200, 20
 
@@ -90,7 +90,10 @@ class FoundAssociationForm(PlaceChoicesMixin, AssociationProfileForm, LeaderForm
         label=_("所属社区"), queryset=Place.objects.none(), empty_label=None, to_field_name="path"
     )
     founders = forms.ChoiceField(
-        label=_("发起方"), choices=list(filing.FOUNDERS.items()), widget=forms.RadioSelect, initial=filing.NEIGHBOURS
+        label=_("发起方"),
+        choices=list(associations.FOUNDERS.items()),
+        widget=forms.RadioSelect,
+        initial=associations.NEIGHBOURS,
     )
     key = TokenField()
     field_order = ("name", "place", "founders", "leader")
@@ -155,7 +158,7 @@ class FilingForm(forms.Form):
         self.fields["papers"].required = bool(terms.papers)
         if not terms.fen:
             del self.fields["fen"]
-        if step != filing.REGISTERED:
+        if step != associations.REGISTERED:
             del self.fields["code"]
 
 
@@ -170,9 +173,11 @@ class FilingRequirementsForm(forms.Form):
     source = forms.CharField(label=_("文件依据"), max_length=200, help_text=_("文件的名称、文号和第几条"))
     key = TokenField()
 
-    def terms(self) -> filing.FilingRequirements:
+    def terms(self) -> associations.FilingRequirements:
         """Return the cleaned data as filing requirements."""
         said = self.cleaned_data
         papers = tuple(dict.fromkeys(" ".join(line.split()) for line in said["papers"].splitlines() if line.strip()))
         require(len(papers) <= MOST_PAPERS, _("材料最多 %(n)s 样。") % {"n": MOST_PAPERS})
-        return filing.FilingRequirements(said["starts_on"], said["members"], said["fen"] or 0, papers, said["source"])
+        return associations.FilingRequirements(
+            said["starts_on"], said["members"], said["fen"] or 0, papers, said["source"]
+        )

@@ -11,12 +11,12 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.culture.actions.cardless import LONGEST_DOOR
-from mulin.apps.culture.actions.checking import CheckDecision
-from mulin.apps.culture.forms.signing import ShiftSignUpForm
-from mulin.apps.culture.forms.step import ActivityActionForm
-from mulin.apps.culture.queries.unchecked import ResidentMatch
-from mulin.core.fields import PhoneField
-from mulin.core.people import which
+from mulin.apps.culture.actions.cardless_review import CheckDecision
+from mulin.apps.culture.forms.sign_ups import ShiftSignUpForm
+from mulin.apps.culture.forms.step_form import ActivityActionForm
+from mulin.apps.culture.queries.cardless_review import ResidentMatch
+from mulin.core.forms.fields import PhoneField
+from mulin.core.people import disambiguation
 from mulin.core.people.queries import build_namesake
 from mulin.core.places.actions import clean_place_name
 from mulin.core.refusals import catch_refusal
@@ -83,7 +83,7 @@ class ReceiptForm(forms.Form):
 def _list_decision_choices(proposal: ResidentMatch) -> Iterator[tuple[str, str]]:
     yield "", _("先不定")
     for person in proposal.candidates:
-        yield str(person.uuid), _("居民：%(who)s") % {"who": which.describe_namesake(build_namesake(person))}
+        yield str(person.uuid), _("居民：%(who)s") % {"who": disambiguation.describe_namesake(build_namesake(person))}
     if not proposal.row.is_resident:
         yield "guest", _("来宾，没有居民档案")
     yield "decline", _("不予报名")

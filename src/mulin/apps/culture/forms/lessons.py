@@ -9,8 +9,8 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.culture.actions.lessons import LessonContent
 from mulin.apps.culture.models import Activity
-from mulin.core.fields import TokenField
-from mulin.core.places.choosing import PlaceChoicesMixin
+from mulin.core.forms.fields import TokenField
+from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
 
 

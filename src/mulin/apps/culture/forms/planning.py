@@ -14,13 +14,13 @@ from django.utils.translation import pgettext_lazy
 
 from mulin.apps.culture.actions.dates import MOST_HELPERS, OccasionPlan
 from mulin.apps.culture.actions.planning import MAX_TEXT_LENGTH, ActivityDescription, PlaceSettings
-from mulin.apps.culture.forms.step import ActivityActionForm, NameResolver, build_textarea_field
+from mulin.apps.culture.forms.step_form import ActivityActionForm, NameResolver, build_textarea_field
 from mulin.apps.culture.models import Activity
 from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries.activities import ActivityDetails
-from mulin.apps.culture.rules import kinds, window, wording
+from mulin.apps.culture.rules import formatting, kinds, sign_up_period
 from mulin.apps.culture.rules.money import KINDS as MONEY
-from mulin.core.fields import ClockField, DayField, MomentField, TokenField, WholeNumberField
+from mulin.core.forms.fields import ClockField, DayField, MomentField, TokenField, WholeNumberField
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.queries import list_groups_managed_by
@@ -132,7 +132,7 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
         label=_("抽签用的一句话"),
         max_length=60,
         required=False,
-        help_text=_("事先公布，只留字和数字；空着就用“%(words)s”") % {"words": window.DEFAULT_DRAW_PHRASE},
+        help_text=_("事先公布，只留字和数字；空着就用“%(words)s”") % {"words": sign_up_period.DEFAULT_DRAW_PHRASE},
     )
     then_post = forms.BooleanField(label=_("发布以后，接着发到群里"), required=False, initial=True)
 
@@ -282,7 +282,8 @@ class ChangeDayForm(ActivityActionForm, _RoomChoiceForm):
             to_local_date(slot.row.starts_at) for slot in self.file.coming if slot.open and not slot.row.came
         )
         self.set_choices(
-            "day", [*((str(day), wording.format_day_with_weekday(day)) for day in days), (self.ALL, _("还没办的全部"))]
+            "day",
+            [*((str(day), formatting.format_day_with_weekday(day)) for day in days), (self.ALL, _("还没办的全部"))],
         )
 
     def arguments(self) -> dict[str, Any]:

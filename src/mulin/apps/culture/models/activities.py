@@ -8,7 +8,7 @@ from django.db import models
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
-from mulin.apps.culture.rules import kinds, wording
+from mulin.apps.culture.rules import formatting, kinds
 
 
 class Activity(models.Model):
@@ -108,7 +108,7 @@ class Occasion(models.Model):
     @property
     def hours(self) -> str:
         """Return the start and end times, such as 09:00–11:00."""
-        return wording.format_time_range(self.starts_at, self.ends_at)
+        return formatting.format_time_range(self.starts_at, self.ends_at)
 
     @property
     def minutes(self) -> int:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.culture.rules import filing
+from mulin.apps.culture.rules import associations
 
 
 class Association(models.Model):
@@ -35,11 +35,11 @@ class Association(models.Model):
     class State(models.TextChoices):
         """The states of an association, from idea to closed."""
 
-        IDEA = filing.IDEA, _("正在筹备")
-        FILED = filing.FILED, _("已在街道备案")
-        REGISTERED = filing.REGISTERED, _("已在民政部门登记")
-        ASLEEP = filing.ASLEEP, _("暂停活动")
-        CLOSED = filing.CLOSED, _("已解散")
+        IDEA = associations.IDEA, _("正在筹备")
+        FILED = associations.FILED, _("已在街道备案")
+        REGISTERED = associations.REGISTERED, _("已在民政部门登记")
+        ASLEEP = associations.ASLEEP, _("暂停活动")
+        CLOSED = associations.CLOSED, _("已解散")
 
     thread = models.OneToOneField("records.Thread", on_delete=models.PROTECT, related_name="+")
     group = models.OneToOneField("groups.Group", on_delete=models.PROTECT, related_name="association")
@@ -86,8 +86,8 @@ class FilingRule(models.Model):
     class Step(models.TextChoices):
         """The two steps: filing with the sub-district and registration with the civil affairs authority."""
 
-        FILED = filing.FILED, _("在街道备案")
-        REGISTERED = filing.REGISTERED, _("在民政部门登记")
+        FILED = associations.FILED, _("在街道备案")
+        REGISTERED = associations.REGISTERED, _("在民政部门登记")
 
     step = models.CharField(max_length=10, choices=Step.choices)
     starts_on = models.DateField()
@@ -99,8 +99,8 @@ class FilingRule(models.Model):
     set_at = models.DateTimeField()
 
     @property
-    def terms(self) -> filing.FilingRequirements:
+    def terms(self) -> associations.FilingRequirements:
         """Return the requirements as the value object that the pure rules use."""
-        return filing.FilingRequirements(
+        return associations.FilingRequirements(
             self.starts_on, self.members, self.fen, tuple(self.papers.splitlines()), self.source
         )

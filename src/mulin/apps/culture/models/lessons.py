@@ -14,7 +14,7 @@ from mulin import canon
 class Lesson(models.Model):
     """An online lesson, optionally part of a `course`.
 
-    `film` and `sound` name files by their SHA-256 (`culture.films`). `writers` holds the references of all
+    `film` and `sound` name files by their SHA-256 (`culture.recording_storage`). `writers` holds the references of all
     who changed it since it was last published; none of them may publish it. `shown` are the people
     recognisable in the recording, who have all consented. `problem` says why the last upload was rejected.
     """

@@ -13,7 +13,7 @@ from django.db.models import Count, Exists, F, OuterRef, Q, QuerySet, Subquery
 from django.db.models.functions import Coalesce
 
 from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
-from mulin.apps.culture.rules import kinds, wording
+from mulin.apps.culture.rules import formatting, kinds
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.availability import BusyPeriod
@@ -135,7 +135,7 @@ class ActivityDetails:
     def signing_notes(self) -> list[str]:
         """Return a sentence on how to sign up for each part that requires it."""
         return [
-            wording.describe_part_sign_up(part.title, part.places, part.closes_at, self.now)
+            formatting.describe_part_sign_up(part.title, part.places, part.closes_at, self.now)
             for part in self.parts_to_sign_up
         ]
 

@@ -11,10 +11,11 @@ from django.db.models import Count, Q, QuerySet, Sum
 from django.utils.translation import gettext as _
 
 from mulin.apps.culture.models import Activity, Association, FilingRule, Occasion, Presence, YearAccount
-from mulin.apps.culture.rules import filing
-from mulin.core import costs, gate
+from mulin.apps.culture.rules import associations
+from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Membership
+from mulin.core.parsing import amounts
 from mulin.core.records.days import start_of_day
 from mulin.core.records.models import Money
 from mulin.core.records.search import build_column_search_filter
@@ -41,11 +42,11 @@ def list_visible_associations(
 
 def get_filing_requirements(
     step: str, day: date, rules: Iterable[FilingRule] | None = None
-) -> filing.FilingRequirements:
+) -> associations.FilingRequirements:
     """Return a step's filing requirements on a day; pass all `rules` to avoid repeated queries."""
     begun = [one for one in (FilingRule.objects.all() if rules is None else rules) if one.starts_on <= day]
     row = max((one for one in begun if one.step == step), key=lambda one: (one.starts_on, one.pk), default=None)
-    return row.terms if row else filing.DEFAULT_REQUIREMENTS[step]
+    return row.terms if row else associations.DEFAULT_REQUIREMENTS[step]
 
 
 def list_current_memberships(association: Association) -> QuerySet[Membership]:
@@ -55,12 +56,12 @@ def list_current_memberships(association: Association) -> QuerySet[Membership]:
 
 def build_owes_account_filter(year: int) -> Q:
     """Build the filter for associations that owe a year's account: active ones entered before its July."""
-    return Q(state__in=filing.ACTIVE, thread__opened_at__lt=start_of_day(date(year, 7, 1)))
+    return Q(state__in=associations.ACTIVE, thread__opened_at__lt=start_of_day(date(year, 7, 1)))
 
 
 def owes_annual_account(association: Association, year: int) -> bool:
     """Return whether an association must post an account for the year."""
-    return association.state in filing.ACTIVE and association.thread.opened_at < start_of_day(date(year, 7, 1))
+    return association.state in associations.ACTIVE and association.thread.opened_at < start_of_day(date(year, 7, 1))
 
 
 @dataclass(frozen=True)
@@ -96,11 +97,11 @@ class AnnualFigures:
 
 
 def _format_hours(minutes: int) -> str:
-    return costs.format_hundredths((minutes * 10 + 30) // 60 * 10)
+    return amounts.format_hundredths((minutes * 10 + 30) // 60 * 10)
 
 
 def _format_signed_yuan(fen: int) -> str:
-    return f"−{costs.format_amount(-fen)}" if fen < 0 else costs.format_amount(fen)
+    return f"−{amounts.format_amount(-fen)}" if fen < 0 else amounts.format_amount(fen)
 
 
 def parse_posted_figures(account: YearAccount) -> AnnualFigures:

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from mulin import canon
-from mulin.core import typed
+from mulin.core import parsing
 
 
 def parse_sign_up_code(text: str) -> str:
     """Normalise a typed or dictated sign-up code."""
     # When digits are read aloud, 1 is spoken as 幺.
-    return canon.normalize_typed_code(typed.convert_chinese_numerals(text[:40].replace("幺", "一")))[:8]
+    return canon.normalize_typed_code(parsing.convert_chinese_numerals(text[:40].replace("幺", "一")))[:8]

@@ -1,6 +1,6 @@
-"""Re-exports from `mulin.core.media_files` that identify a recording's format from its bytes."""
+"""Re-exports from `mulin.core.media.formats` that identify a recording's format from its bytes."""
 
-from mulin.core.media_files import (
+from mulin.core.media.formats import (
     HEVC,
     MP3,
     MP4,

@@ -20,36 +20,36 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.culture import policies
-from mulin.apps.culture.actions import rolls, signing
+from mulin.apps.culture.actions import attendance, sign_ups
 from mulin.apps.culture.arrangements import has_closed_room
-from mulin.apps.culture.forms.signing import ShiftSignUpForm, SignUpForm
+from mulin.apps.culture.forms.sign_ups import ShiftSignUpForm, SignUpForm
 from mulin.apps.culture.models import Activity, Presence
-from mulin.apps.culture.queries import activities, lists
+from mulin.apps.culture.queries import activities, sign_up_lists
 from mulin.apps.culture.queries.activities import ActivityDetails, group_slots_by_day
-from mulin.apps.culture.rules import kinds, wording
+from mulin.apps.culture.rules import formatting, kinds
 from mulin.apps.culture.rules.codes import parse_sign_up_code
 from mulin.apps.culture.rules.money import KINDS as MONEY
 from mulin.apps.culture.views import cardless
-from mulin.apps.culture.views.steps import ActivityPageForms, FormSpec
+from mulin.apps.culture.views.page_forms import ActivityPageForms, FormSpec
 from mulin.core import gate
-from mulin.core.exports import NOBODY, mark_as_download
+from mulin.core.exports.disclosure import NOBODY, mark_as_download
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.groups.queries import list_groups_managed_by
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
 from mulin.core.places.queries import choose_duty_phone, list_communities
 from mulin.core.records import money
 from mulin.core.records.days import to_local_date
 from mulin.core.records.fragment_cache import get_cached_fragment
 from mulin.core.records.queries import pin_register_head
-from mulin.core.submit import get_form_status_code, refusal_as_message
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_message
 from mulin.engines import sample
-from mulin.engines.sample.lots import SCRIPT
+from mulin.engines.sample.lottery import SCRIPT
 
 ROWS, MOST_DATES, MOST_CODES = 20, 60, 300
 SIGN_UP_FORMS: dict[str, FormSpec] = {
-    "come": (gettext_lazy("报名参加"), SignUpForm, signing.sign_up_party),
-    "help": (gettext_lazy("报名帮忙"), ShiftSignUpForm, signing.sign_up_helpers),
+    "come": (gettext_lazy("报名参加"), SignUpForm, sign_ups.sign_up_party),
+    "help": (gettext_lazy("报名帮忙"), ShiftSignUpForm, sign_ups.sign_up_helpers),
 }
 
 
@@ -72,7 +72,7 @@ def list_activities(request: Request) -> HttpResponse:
     viewer, now = request.viewer, timezone.now()
     context = _build_list_context(request)
     if viewer.person:
-        context["hers"] = lists.list_own_upcoming_sign_ups(viewer, now)[:ROWS]
+        context["hers"] = sign_up_lists.list_own_upcoming_sign_ups(viewer, now)[:ROWS]
     if (viewer.person or viewer.groups) and not viewer.grants:
         context["runs"] = (
             list_groups_managed_by(viewer, to_local_date(now)).exists()
@@ -87,13 +87,13 @@ def _handle_button_post(request: Request, file: ActivityDetails) -> HttpResponse
     how: dict[str, Any] = {"number": file.row.number, "by": viewer, "now": file.now}
     with refusal_as_message(request):
         if do == "accept":
-            signing.accept_offered_place(code=code, **how)
+            sign_ups.accept_offered_place(code=code, **how)
             messages.success(request, _("名额定下了。"))
         elif do == "give_back":
-            signing.cancel_sign_up(code=code, only=request.POST.get("only", ""), **how)
+            sign_ups.cancel_sign_up(code=code, only=request.POST.get("only", ""), **how)
             messages.success(request, _("退掉了，谢谢您说一声。"))
         elif viewer.person:
-            rolls.issue_course_certificates(person=Person.objects.get(uuid=viewer.person), **how)
+            attendance.issue_course_certificates(person=Person.objects.get(uuid=viewer.person), **how)
             return redirect("culture:paper", file.row.number, "certificate")
         else:
             raise Http404
@@ -104,8 +104,8 @@ def _build_draw_context(row: Activity) -> dict[str, Any]:
     """Return the closed list's hash and size, with the recomputed result of the draw."""
     if row.stage not in (Activity.Stage.CLOSED, Activity.Stage.DRAWN):
         return {}
-    tickets = lists.list_lottery_tickets(row)
-    lots = lists.compute_draw(row, tickets) if row.day_code and len(tickets) <= MOST_CODES else []
+    tickets = sign_up_lists.list_lottery_tickets(row)
+    lots = sign_up_lists.compute_draw(row, tickets) if row.day_code and len(tickets) <= MOST_CODES else []
     return {
         "hash": sample.list_hash(tickets),
         "people": sum(one.people for one in tickets),
@@ -159,7 +159,7 @@ def show_activity(request: Request, number: str) -> HttpResponse:
         return redirect(f"{reverse('culture:activity', args=[there])}?code={steps.result[0]}")
     signs = writes or viewer.person
     asked = "" if steps.bound else request.GET.get("code", "").strip()  # not the last one's slip above this refusal
-    parties = lists.find_parties_for_viewer(row, viewer, code := parse_sign_up_code(asked))
+    parties = sign_up_lists.find_parties_for_viewer(row, viewer, code := parse_sign_up_code(asked))
     listed = any(
         one.occasion is None and one.person and str(one.person.uuid) == viewer.person
         for party in parties
@@ -184,10 +184,10 @@ def show_activity(request: Request, number: str) -> HttpResponse:
         "steps": steps.shown(
             come=signs and row.traits.signs_up and file.open and (writes or not listed), help=signs and file.gaps
         ),
-        "sums": lists.compute_sign_up_totals(row) if row.traits.signs_up and file.open else None,
+        "sums": sign_up_lists.compute_sign_up_totals(row) if row.traits.signs_up and file.open else None,
         "draw": _build_draw_context(row),
-        "rule": wording.describe_lottery_rules(),
-        "method": wording.describe_draw_algorithm(),
+        "rule": formatting.describe_lottery_rules(),
+        "method": formatting.describe_draw_algorithm(),
         "learnt": _can_request_certificate(file, viewer),
     }
     context["has_receipt"] = bool(cardless.read_receipt_cookie(request, number))
@@ -207,7 +207,7 @@ def download_draw_file(request: Request, number: str, what: str) -> HttpResponse
     text = (
         SCRIPT
         if what == "py"
-        else f"{row.words}\n{row.day_code}\n{row.drawn_for}\n{sample.list_text(lists.list_lottery_tickets(row))}\n"
+        else f"{row.words}\n{row.day_code}\n{row.drawn_for}\n{sample.list_text(sign_up_lists.list_lottery_tickets(row))}\n"
     )
     return mark_as_download(
         HttpResponse(text, content_type="text/plain; charset=utf-8"), f"draw.{what}", discloses=NOBODY

@@ -15,13 +15,13 @@ from mulin.apps.culture.actions.associations import KEEP
 from mulin.apps.culture.models import Association, Occasion, YearAccount
 from mulin.apps.culture.queries import associations as queries
 from mulin.core import gate
-from mulin.core.exports import NOBODY
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.groups.queries import list_office_holders
-from mulin.core.language import is_english_active
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.pdf_response import render_pdf_response
+from mulin.core.i18n.language import is_english_active
 from mulin.core.places.queries import choose_duty_phone, clean_public_place_path, find_subdistrict, list_communities
 from mulin.core.records.queries import find_latest_sealed_day
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines.typeset import Facts, Paragraph, Poster
 
 ROWS, UPCOMING_SHOWN, LINES = 20, 5, 20

@@ -18,15 +18,15 @@ from mulin import canon
 from mulin.apps.culture.actions import cardless
 from mulin.apps.culture.actions.cardless import SignUpReceipt
 from mulin.apps.culture.forms.cardless import CardlessForm, CardlessHelpForm, ReceiptForm
-from mulin.apps.culture.queries import activities, unchecked
+from mulin.apps.culture.queries import activities, cardless_review
 from mulin.apps.culture.queries.activities import ActivityDetails
-from mulin.apps.culture.rules import wording
+from mulin.apps.culture.rules import formatting
 from mulin.apps.culture.rules.codes import parse_sign_up_code
-from mulin.core.access import limits
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.access import rate_limits
 from mulin.core.places.queries import choose_duty_phone
 from mulin.core.refusals import require
-from mulin.core.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
 
 COOKIE, COOKIE_LIFETIME, MAX_RECEIPTS = "sign_up_receipts", timedelta(days=180), 8
 HOUR = timedelta(hours=1)
@@ -54,13 +54,13 @@ def _redirect_with_receipts(request: Request, number: str, receipts: Sequence[Si
 def build_cardless_form_context(request: Request, file: ActivityDetails, *data: Any, helping: bool) -> dict[str, Any]:
     """Return the context for `cardless_form.html`: the form, its URL, and the limit and consent texts."""
     form, do = (CardlessHelpForm, "help") if helping else (CardlessForm, "come")
-    limit = None if helping else unchecked.find_unchecked_limit(file.row, None, file.now)
+    limit = None if helping else cardless_review.find_unchecked_limit(file.row, None, file.now)
     return {
         "form": form(*data, auto_id=f"{do}-%s", file=file, viewer=request.viewer, runs=False),
         "url": reverse("culture:join_shift" if helping else "culture:join", args=[file.row.number]),
         "label": _("报名帮忙") if helping else _("报名参加"),
-        "limit": wording.describe_shift_limit() if helping else wording.describe_unchecked_limit(limit),
-        "consent": wording.describe_consent(),
+        "limit": formatting.describe_shift_limit() if helping else formatting.describe_unchecked_limit(limit),
+        "consent": formatting.describe_consent(),
     }
 
 
@@ -71,8 +71,8 @@ def _serve_form(request: Request, number: str, *, helping: bool) -> HttpResponse
     offer = build_cardless_form_context(request, file, *([request.POST] if sent else []), helping=helping)
     if (form := offer["form"]).is_valid():
         with refusal_as_form_error(form):
-            allowed = limits.consume_attempt(
-                f"join:{limits.get_client_ip(request)}", limit=SIGN_UPS_AN_HOUR, window=HOUR, now=file.now
+            allowed = rate_limits.consume_attempt(
+                f"join:{rate_limits.get_client_ip(request)}", limit=SIGN_UPS_AN_HOUR, window=HOUR, now=file.now
             )
             require(allowed, _("这个网络上报名的太多了。请过一个小时再报，或者给社区打电话。"))
             said = {"number": number} | form.arguments()
@@ -100,12 +100,12 @@ def _authenticate_receipt(request: Request, file: ActivityDetails, typed: dict[s
 
     Every wrong pair gets the same answer, so that nobody learns which codes have a receipt.
     """
-    number, address = file.row.number, limits.get_client_ip(request)
+    number, address = file.row.number, rate_limits.get_client_ip(request)
     secret = canon.normalize_typed_code(typed["secret"])
     receipt = SignUpReceipt(parse_sign_up_code(typed["code"]), f"{secret[:4]}-{secret[4:]}")
     buckets = {f"receipt:{address} {number} {receipt.code}": TRIES, f"receipt-from:{address}": TRIES_PER_ADDRESS}
     for bucket, limit in buckets.items():
-        allowed = limits.consume_attempt(bucket, limit=limit, window=HOUR, now=file.now)
+        allowed = rate_limits.consume_attempt(bucket, limit=limit, window=HOUR, now=file.now)
         require(allowed, _("试的次数太多了。请过一个小时再试，或者给社区打电话。"))
     require(
         cardless.find_sign_up_by_receipt(number, receipt),
@@ -113,7 +113,7 @@ def _authenticate_receipt(request: Request, file: ActivityDetails, typed: dict[s
     )
     for bucket in buckets:
         # Only wrong attempts count towards the limit.
-        limits.refund_attempt(bucket)
+        rate_limits.refund_attempt(bucket)
     return receipt
 
 

@@ -17,15 +17,15 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.culture import films
+from mulin.apps.culture import recording_storage
 from mulin.apps.culture.actions.lessons import WRITE
 from mulin.apps.culture.models import Lesson
 from mulin.apps.culture.rules.recordings import parse_range_header
 from mulin.core import gate, storage
-from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.pdf_response import render_pdf_response
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines.typeset import Heading, LargePrint, Paragraph
 
 ROWS = 20
@@ -50,7 +50,10 @@ def list_lessons(request: Request) -> HttpResponse:
     rows = (
         rows.filter(course__thread__number=course).order_by("pk") if course else rows.order_by("-published_at", "-pk")
     )
-    context = {"page": Paginator(rows, ROWS).get_page(request.GET.get("page")), "proxy": films.get_proxy_folder()}
+    context = {
+        "page": Paginator(rows, ROWS).get_page(request.GET.get("page")),
+        "proxy": recording_storage.get_proxy_folder(),
+    }
     return render(request, "culture/lessons.html", context)
 
 
@@ -58,14 +61,14 @@ def build_player_context(row: Lesson, *, desk: bool = False) -> dict[str, Any]:
     """Return the URLs of a lesson's video and audio; without a proxy only staff get the video, for review."""
 
     def own(name: str) -> str:
-        there = films.get_recording_size(getattr(row, name))
+        there = recording_storage.get_recording_size(getattr(row, name))
         return reverse("culture:lesson_file", args=[row.number, name]) if there else ""
 
     return {
         "lesson": row,
-        "film": films.get_recording_url(row.film) or (own("film") if desk else ""),
-        "sound": films.get_recording_url(row.sound) or own("sound"),
-        "sound_size": films.get_recording_size(row.sound),
+        "film": recording_storage.get_recording_url(row.film) or (own("film") if desk else ""),
+        "sound": recording_storage.get_recording_url(row.sound) or own("sound"),
+        "sound_size": recording_storage.get_recording_size(row.sound),
     }
 
 
@@ -89,7 +92,10 @@ def _end_download(stream: IO[bytes]) -> None:
 
 
 def _serve_recording(request: Request, recording: str, kind: str) -> HttpResponse:
-    size, name = films.get_recording_size(recording), films.get_recording_storage_name(recording)
+    size, name = (
+        recording_storage.get_recording_size(recording),
+        recording_storage.get_recording_storage_name(recording),
+    )
     if not size:
         raise Http404
     asked = parse_range_header(size, request.headers.get("Range", ""))

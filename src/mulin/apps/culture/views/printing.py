@@ -12,18 +12,18 @@ from django.utils.translation import gettext_noop
 
 from mulin.apps.culture import policies
 from mulin.apps.culture.models import Activity
-from mulin.apps.culture.paper import names, wall
-from mulin.apps.culture.paper.frame import ActivityPrintContext
-from mulin.apps.culture.queries import activities, lists, rolls
+from mulin.apps.culture.paper import personal_documents, posters
+from mulin.apps.culture.paper.page_layout import ActivityPrintContext
+from mulin.apps.culture.queries import activities, attendance, sign_up_lists
 from mulin.apps.culture.rules.codes import parse_sign_up_code
 from mulin.core import gate
-from mulin.core.exports import NOBODY, Disclosure
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.pdf_response import render_pdf_response
+from mulin.core.exports.disclosure import NOBODY, Disclosure
+from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.people.models import Person, Proof
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines.typeset import Piece
-from mulin.engines.typeset.press import DocumentKind
+from mulin.engines.typeset.rendering import DocumentKind
 
 PURPOSES = {
     "slip": gettext_noop("打印报名条"),
@@ -44,8 +44,8 @@ def download_activity_poster(request: Request, number: str, name: str) -> HttpRe
     frame = _build_print_context(request, number)
     row = frame.file.row
     closed = row.stage in (Activity.Stage.CLOSED, Activity.Stage.DRAWN)
-    sheets = {"notice": wall.build_notice_posters, "account": wall.build_account_posters} | (
-        {"list": wall.build_draw_posters} if closed else {}
+    sheets = {"notice": posters.build_notice_posters, "account": posters.build_account_posters} | (
+        {"list": posters.build_draw_posters} if closed else {}
     )
     if name not in sheets:
         raise Http404
@@ -72,26 +72,32 @@ def download_activity_document(request: Request, number: str, name: str) -> Http
     )
     if name == "slip":
         code = parse_sign_up_code(request.GET.get("code", ""))
-        for party in lists.find_parties_for_viewer(row, viewer, code):
+        for party in sign_up_lists.find_parties_for_viewer(row, viewer, code):
             if party.head.code == code and party.head.activity_id == row.pk and party.shown:
-                return to_pdf("poster", names.build_sign_up_receipt(frame, party), [one.person for one in party.shown])
+                return to_pdf(
+                    "poster",
+                    personal_documents.build_sign_up_receipt(frame, party),
+                    [one.person for one in party.shown],
+                )
     elif name == "certificate":
         rows = Proof.objects.filter(thread=row.thread, person__merged_into=None).select_related("person").order_by("pk")
         latest = {one.person_id: one for one in (rows if runs else gate.filter_visible(rows, viewer, "print"))}
         if latest:
             check = request.build_absolute_uri(reverse("timebank:proof"))
-            made = [names.build_course_certificate(frame, one, check) for one in latest.values()]
+            made = [personal_documents.build_course_certificate(frame, one, check) for one in latest.values()]
             return to_pdf("record", made, [one.person for one in latest.values()])
     elif name == "roll" and runs:
         for slot in frame.file.slots:
             if slot.activity == row and str(slot.row.order) == request.GET.get("order"):
                 return to_pdf(
                     "list",
-                    names.build_attendance_sheet(frame, slot.row),
-                    [one.person for one in rolls.list_attendance_rows(row, slot.row)],
+                    personal_documents.build_attendance_sheet(frame, slot.row),
+                    [one.person for one in attendance.list_attendance_rows(row, slot.row)],
                 )
     elif name == "tasks" and runs:
         return to_pdf(
-            "list", names.build_duty_roster(frame), [one.person for one in names.list_rostered_helpers(frame)]
+            "list",
+            personal_documents.build_duty_roster(frame),
+            [one.person for one in personal_documents.list_rostered_helpers(frame)],
         )
     raise Http404

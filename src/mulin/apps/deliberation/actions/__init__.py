@@ -4,7 +4,7 @@ Each act in the meeting room carries a uuid (`act`) and the time it happened (`a
 changes nothing, so a device that was offline can resend everything until it is acknowledged.
 """
 
-from mulin.apps.deliberation.actions.appraising import record_appraisal
+from mulin.apps.deliberation.actions.appraisals import record_appraisal
 from mulin.apps.deliberation.actions.motions import (
     close_debate,
     propose_motion,
@@ -15,8 +15,12 @@ from mulin.apps.deliberation.actions.motions import (
 )
 from mulin.apps.deliberation.actions.objections import answer_objections, object_to_resolution
 from mulin.apps.deliberation.actions.opinions import answer_opinion, record_opinion
+from mulin.apps.deliberation.actions.option_ballots import (
+    correct_option_ballot,
+    record_option_ballots,
+    set_spending_options,
+)
 from mulin.apps.deliberation.actions.paper_votes import record_paper_vote
-from mulin.apps.deliberation.actions.recounting import correct_vote_count, reopen_motion
 from mulin.apps.deliberation.actions.remarks import record_remark
 from mulin.apps.deliberation.actions.resolutions import (
     add_duty,
@@ -28,8 +32,8 @@ from mulin.apps.deliberation.actions.resolutions import (
     revoke_resolution,
 )
 from mulin.apps.deliberation.actions.series import create_follow_up_meeting
-from mulin.apps.deliberation.actions.speaking import record_speech, request_floor, withdraw_floor_request
-from mulin.apps.deliberation.actions.ticking import correct_option_ballot, record_option_ballots, set_spending_options
+from mulin.apps.deliberation.actions.speaking_queue import record_speech, request_floor, withdraw_floor_request
+from mulin.apps.deliberation.actions.vote_counts import correct_vote_count, reopen_motion
 
 __all__ = [
     "add_duty",

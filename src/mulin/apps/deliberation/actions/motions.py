@@ -8,13 +8,13 @@ from uuid import UUID
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.actions.acting import LONGEST_TEXT, room_transaction
-from mulin.apps.deliberation.actions.recounting import require_impartial_counter
+from mulin.apps.deliberation.actions.room_transaction import LONGEST_TEXT, room_transaction
+from mulin.apps.deliberation.actions.vote_counts import require_impartial_counter
 from mulin.apps.deliberation.models import Motion
-from mulin.apps.deliberation.rules import counting
+from mulin.apps.deliberation.rules import vote_counts
 from mulin.apps.deliberation.rules.motions import require_votable_item
 from mulin.core.gate import Viewer
-from mulin.core.meetings.actions.calling import clean_long_text
+from mulin.core.meetings.actions.scheduling import clean_long_text
 from mulin.core.meetings.models import Attendance
 from mulin.core.meetings.rules.tally import ChannelCount
 from mulin.core.refusals import Refusal
@@ -119,9 +119,9 @@ def record_vote_count(
                 raise Refusal(_("没有这个动议。"))
             require_impartial_counter(room, moved)
             require_votable_item(room.outer.state, moved.item, room.at)
-            made = counting.compute_vote(room.outer.state, moved.item, room.at, tuple(counts))
-            plain = [counting.serialize_count(one) for one in counts]
+            made = vote_counts.compute_vote(room.outer.state, moved.item, room.at, tuple(counts))
+            plain = [vote_counts.serialize_count(one) for one in counts]
             room.apply_entry(
-                "counted", {"motion": str(motion), "counts": plain, **counting.serialize_vote_figures(made)}
+                "counted", {"motion": str(motion), "counts": plain, **vote_counts.serialize_vote_figures(made)}
             )
         return Motion.objects.get(uuid=motion)

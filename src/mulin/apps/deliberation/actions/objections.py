@@ -8,22 +8,22 @@ from datetime import datetime
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.actions import informing
-from mulin.apps.deliberation.actions.acting import LONGEST_TEXT
-from mulin.apps.deliberation.actions.holding import resolution_transaction
+from mulin.apps.deliberation.actions import notifying
+from mulin.apps.deliberation.actions.resolution_transaction import resolution_transaction
 from mulin.apps.deliberation.actions.resolutions import revoke_resolution
+from mulin.apps.deliberation.actions.room_transaction import LONGEST_TEXT
 from mulin.apps.deliberation.models import Resolution, ResolutionObjection
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.meetings.actions.calling import clean_long_text
 from mulin.core.meetings.actions.postponing import carry_items_over
+from mulin.core.meetings.actions.scheduling import clean_long_text
 from mulin.core.meetings.actions.transition import meeting_transaction
 from mulin.core.people.models import Person
 from mulin.core.people.phone import clean_phone_number as clean_phone
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.calendar import load_working_calendar
 from mulin.core.records.days import to_local_date
-from mulin.core.records.sealed import store_sealed_text
+from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.refusals import Refusal
 
 ANSWER_DAYS = 5  # working days; a local custom
@@ -102,7 +102,7 @@ def answer_objections(
             for order in sorted(set(orders)):
                 held.apply_entry("objection_answered", {"order": order, "upheld": upheld, "reason": said})
         for one in chosen:
-            informing.notify_objection_answered(one, now)
+            notifying.notify_objection_answered(one, now)
         if upheld:
             revoke_resolution(number=number, reason=f"异议成立，开会重议。{said}", by=by, now=now)
             carry_items_over(meeting, [row.motion.order])

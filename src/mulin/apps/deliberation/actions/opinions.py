@@ -7,11 +7,11 @@ from uuid import UUID
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.actions import informing
-from mulin.apps.deliberation.actions.acting import LONGEST_GIST, room_transaction
+from mulin.apps.deliberation.actions import notifying
+from mulin.apps.deliberation.actions.room_transaction import LONGEST_GIST, room_transaction
 from mulin.apps.deliberation.models import Opinion
 from mulin.core.gate import Viewer
-from mulin.core.meetings.actions.calling import clean_long_text
+from mulin.core.meetings.actions.scheduling import clean_long_text
 from mulin.core.refusals import Refusal
 
 
@@ -58,5 +58,5 @@ def answer_opinion(
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
             room.apply_entry("opinion_answered", {"opinion": str(opinion), "answer": answer, "reason": said})
-            informing.notify_opinion_answered(Opinion.objects.get(uuid=opinion), now)
+            notifying.notify_opinion_answered(Opinion.objects.get(uuid=opinion), now)
         return Opinion.objects.get(uuid=opinion)

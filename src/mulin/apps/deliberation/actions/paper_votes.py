@@ -16,7 +16,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings import drafts, rules
-from mulin.core.meetings.actions.reckoning import compute_posting_period_end
+from mulin.core.meetings.actions.deadlines import compute_posting_period_end
 from mulin.core.records import idempotency
 from mulin.core.refusals import Refusal, require
 

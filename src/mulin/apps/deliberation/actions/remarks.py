@@ -8,7 +8,7 @@ from uuid import UUID
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.actions.acting import room_transaction
+from mulin.apps.deliberation.actions.room_transaction import room_transaction
 from mulin.apps.deliberation.models import Remark
 from mulin.core.events import RemarkHeard, RemarkNoted, publish_event
 from mulin.core.gate import Viewer

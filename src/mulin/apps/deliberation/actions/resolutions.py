@@ -9,19 +9,23 @@ from uuid import UUID
 from django.db.models import Exists, OuterRef
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.actions import informing
-from mulin.apps.deliberation.actions.holding import ResolutionTransaction, resolution_transaction, save_resolution_rows
+from mulin.apps.deliberation.actions import notifying
+from mulin.apps.deliberation.actions.resolution_transaction import (
+    ResolutionTransaction,
+    resolution_transaction,
+    save_resolution_rows,
+)
 from mulin.apps.deliberation.models import Duty, Motion, Opinion, Resolution
-from mulin.apps.deliberation.rules import counting
 from mulin.apps.deliberation.rules import resolution as rules
 from mulin.apps.deliberation.rules import room as room_rules
+from mulin.apps.deliberation.rules import vote_counts
 from mulin.core import gate
 from mulin.core.events import ResolutionInForce, ResolutionRevoked, ResolutionTookEffect, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
-from mulin.core.language import format_short_date
-from mulin.core.meetings.actions.calling import clean_long_text, clean_required_line
-from mulin.core.meetings.actions.reckoning import compute_posting_period_end
+from mulin.core.i18n.language import format_short_date
+from mulin.core.meetings.actions.deadlines import compute_posting_period_end
+from mulin.core.meetings.actions.scheduling import clean_long_text, clean_required_line
 from mulin.core.meetings.actions.transition import meeting_transaction
 from mulin.core.meetings.models import AgendaItem
 from mulin.core.meetings.rules.validity import list_action_violations, require_no_blocking_violations
@@ -67,10 +71,10 @@ def create_resolution(
         moved = room.motions[str(motion)]
         if moved.state != "passed" or moved.amends:
             raise Refusal(_("只有表决通过的动议才能成为决议。"))
-        if doubt := counting.find_vote_invalidity(meeting, moved):
+        if doubt := vote_counts.find_vote_invalidity(meeting, moved):
             raise Refusal(_("这次表决要重来：%(why)s") % {"why": doubt})
         require_no_blocking_violations(
-            list_action_violations(counting.get_meeting_procedure(meeting), meeting, "resolve", now, moved.item)
+            list_action_violations(vote_counts.get_meeting_procedure(meeting), meeting, "resolve", now, moved.item)
         )
         about = meeting.items[moved.item].about
         numbers = _parse_thread_numbers([*([about] if about else []), *(matters or [])])
@@ -142,7 +146,7 @@ def add_duty(
             )
             meeting, _room = room_rules.compute_meeting_and_room(load_thread_entries(held.row.meeting.thread))
             if due < (
-                until := compute_posting_period_end(counting.get_meeting_procedure(meeting), held.state.passed_at)
+                until := compute_posting_period_end(vote_counts.get_meeting_procedure(meeting), held.state.passed_at)
             ):
                 early = _("公示最早到%(day)s才满，满了才开始办。请写这一天或者以后的日子。")
                 raise Refusal(early % {"day": format_short_date(until)})
@@ -176,9 +180,9 @@ def post_resolution(
             return held.row
         meeting, room = room_rules.compute_meeting_and_room(load_thread_entries(held.row.meeting.thread))
         moved = room.motions[held.state.motion]
-        procedure = counting.get_meeting_procedure(meeting)
+        procedure = vote_counts.get_meeting_procedure(meeting)
         require_no_blocking_violations(list_action_violations(procedure, meeting, "post_resolution", hung))
-        if doubt := counting.find_vote_invalidity(meeting, moved):
+        if doubt := vote_counts.find_vote_invalidity(meeting, moved):
             raise Refusal(_("这次表决要重来：%(why)s") % {"why": doubt})
         if left := len(room.list_unanswered_opinions(moved.item)) + _count_unanswered_elsewhere(held):
             raise Refusal(_("还有 %(n)s 条意见没有答复；每条都要写采纳、部分采纳还是没有采纳，和理由。") % {"n": left})
@@ -189,7 +193,7 @@ def post_resolution(
             {"where": place, "posted_at": hung.isoformat(), "until": until.isoformat(), "photo": shown},
         )
         postpone_early_duties(held, until)
-        informing.notify_resolution_posted(held)
+        notifying.notify_resolution_posted(held)
     return held.row
 
 
@@ -220,7 +224,7 @@ def put_resolution_in_force(*, number: str, by: Viewer, now: datetime, key: str 
             return held.row
         held.apply_entry("resolution_in_force", {})
         meeting, room = room_rules.compute_meeting_and_room(load_thread_entries(held.row.meeting.thread))
-        if doubt := counting.find_vote_invalidity(meeting, room.motions[held.state.motion]):
+        if doubt := vote_counts.find_vote_invalidity(meeting, room.motions[held.state.motion]):
             raise Refusal(_("这次表决要重来：%(why)s") % {"why": doubt})
         postpone_early_duties(held, to_local_date(now))
         save_resolution_rows(held)
@@ -247,7 +251,7 @@ def put_resolution_in_force(*, number: str, by: Viewer, now: datetime, key: str 
         publish_event(
             ResolutionTookEffect(number, state.meeting, item, tuple(state.matters), state.passed_at, now, state.text)
         )
-        informing.notify_resolution_in_force(held)
+        notifying.notify_resolution_in_force(held)
     return held.row
 
 
@@ -260,7 +264,7 @@ def record_duty_done(*, number: str, duty: UUID, text: str, by: Viewer, now: dat
         if not held.is_replay:
             held.apply_entry("duty_done", {"duty": str(duty), "text": said})
             Duty.objects.filter(uuid=duty).update(done_text=said)
-            informing.notify_duty_done(held, str(duty), said)
+            notifying.notify_duty_done(held, str(duty), said)
     return held.row
 
 
@@ -274,5 +278,5 @@ def revoke_resolution(*, number: str, reason: str, by: Viewer, now: datetime, ke
             publish_event(
                 ResolutionRevoked(number, tuple(held.state.duties), by.ref, now, held.state.meeting, matters, said)
             )
-            informing.notify_resolution_revoked(held, matters)
+            notifying.notify_resolution_revoked(held, matters)
     return held.row

@@ -6,10 +6,10 @@ from datetime import datetime
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.actions.acting import room_transaction
+from mulin.apps.deliberation.actions.room_transaction import room_transaction
 from mulin.apps.deliberation.models import Remark, ResolvedMatter, Series, SeriesStep
 from mulin.core.gate import Viewer
-from mulin.core.meetings.actions.calling import add_agenda_item, create_meeting, find_pending_meeting
+from mulin.core.meetings.actions.scheduling import add_agenda_item, create_meeting, find_pending_meeting
 from mulin.core.meetings.models import Meeting
 from mulin.core.records.models import Thread
 from mulin.core.records.writing import write_to_register

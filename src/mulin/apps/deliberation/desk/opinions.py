@@ -10,15 +10,15 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.deliberation import actions
-from mulin.apps.deliberation.forms.after import OpinionAnswerForm
+from mulin.apps.deliberation.forms.post_meeting import OpinionAnswerForm
 from mulin.apps.deliberation.models import Opinion, Side
 from mulin.core import gate
-from mulin.core.exports import NOBODY
+from mulin.core.exports.disclosure import NOBODY
 from mulin.core.meetings.actions import batch_meeting_actions
 from mulin.core.meetings.models import Meeting
-from mulin.core.meetings.views.asked import get_managed_meeting_or_404
+from mulin.core.meetings.views.page_context import get_managed_meeting_or_404
 from mulin.core.meetings.views.record import build_meeting_link
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, BulkAction, Cell, ChoiceFilter, Column, Export, Listing, ListTab, serve_list
 
 WAITING = "waiting"

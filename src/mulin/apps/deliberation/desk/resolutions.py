@@ -16,7 +16,8 @@ from django.utils.translation import gettext_lazy, pgettext, pgettext_lazy
 
 from mulin.apps.deliberation import actions
 from mulin.apps.deliberation.desk.resolution_list import TITLE, build_status_cell, find_due_day
-from mulin.apps.deliberation.forms.after import (
+from mulin.apps.deliberation.forms.objections import ObjectionAnswerForm
+from mulin.apps.deliberation.forms.post_meeting import (
     DeleteDutyForm,
     DutyDoneForm,
     DutyForm,
@@ -24,7 +25,6 @@ from mulin.apps.deliberation.forms.after import (
     RevokeResolutionForm,
     TokenOnlyForm,
 )
-from mulin.apps.deliberation.forms.objections import ObjectionAnswerForm
 from mulin.apps.deliberation.models import Duty, Resolution
 from mulin.apps.deliberation.queries import resolutions as queries
 from mulin.apps.deliberation.queries.resolutions import ResolutionPage
@@ -32,11 +32,11 @@ from mulin.apps.deliberation.views.resolutions import get_resolution_or_404
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_units_for_place
-from mulin.core.language import format_short_date
+from mulin.core.i18n.language import format_short_date
 from mulin.core.meetings import drafts
 from mulin.core.meetings.views.history import Heading, build_thread_timeline
 from mulin.core.meetings.views.record import MeetingNextStep
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, build_due_cell, serve_record
 
 State = Resolution.State

@@ -14,23 +14,24 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.cache import patch_cache_control
 
-from mulin.apps.deliberation.desk.acts import ROOM_HANDLERS
-from mulin.apps.deliberation.desk.sent import ActResult, Choices, Rest, SubmittedAct
+from mulin.apps.deliberation.desk.room_handlers import ROOM_HANDLERS
+from mulin.apps.deliberation.desk.submissions import ActResult, Choices, Rest, SubmittedAct
 from mulin.apps.deliberation.forms.room import COUNT_FIELD_LABELS
 from mulin.apps.deliberation.models import Count, Side
 from mulin.apps.deliberation.queries.room import RoomPage, build_room_page
-from mulin.core import gate, offline
+from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_units_for_place
-from mulin.core.meetings import beforehand
+from mulin.core.meetings import pre_meeting_input
 from mulin.core.meetings.actions import AlreadyThere
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.queries import describe_roll_shortfall
-from mulin.core.offline import OfflineShell
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.records.models import Entry, Thread
 from mulin.core.refusals import Refusal
-from mulin.core.submit import INVALID_FORM_STATUS
+from mulin.core.web import offline
+from mulin.core.web.offline import OfflineShell
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import INVALID_FORM_STATUS
 
 SHELL = OfflineShell(
     "room",
@@ -93,7 +94,7 @@ def _render_room_page(
         "meeting": row,
         "procedure": room.state.procedure,
         "left_out": describe_roll_shortfall(room.state) if room.phase == "before" else "",
-        "sent": beforehand.list_pre_meeting_input(row, viewer) if room.phase in {"before", "open"} else [],
+        "sent": pre_meeting_input.list_pre_meeting_input(row, viewer) if room.phase in {"before", "open"} else [],
         "usual": _get_default_contribution_kind(room),
         "typed": typed,
         "here": reverse("deliberation:room", args=[row.thread.number]),

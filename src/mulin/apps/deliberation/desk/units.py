@@ -11,15 +11,15 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation import actions
-from mulin.apps.deliberation.forms.after import DutyReportForm
+from mulin.apps.deliberation.forms.post_meeting import DutyReportForm
 from mulin.apps.deliberation.models import Duty, Resolution
 from mulin.core import gate
+from mulin.core.i18n.stored_titles import translate_stored_text
 from mulin.core.meetings.actions import answer_invitation
-from mulin.core.meetings.forms.preparing import InvitationAnswerForm
+from mulin.core.meetings.forms.preparation import InvitationAnswerForm
 from mulin.core.meetings.models import Invitation
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.refusals import require
-from mulin.core.retelling import translate_stored_text
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, Link, Record, serve_action, serve_record
 
 

@@ -7,9 +7,9 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.deliberation.forms.after import Choices, set_field_choices
+from mulin.apps.deliberation.forms.post_meeting import Choices, set_field_choices
 from mulin.apps.deliberation.models import ResolutionObjection
-from mulin.core.fields import PhoneField, TokenForm
+from mulin.core.forms.fields import PhoneField, TokenForm
 
 Channel, Answer = ResolutionObjection.Channel, ResolutionObjection.Answer
 

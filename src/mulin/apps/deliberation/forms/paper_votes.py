@@ -10,11 +10,11 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.deliberation.actions.paper_votes import PaperVote
-from mulin.apps.deliberation.forms.after import Choices, set_field_choices
-from mulin.core.fields import AreaField, TokenForm, WholeNumberField
+from mulin.apps.deliberation.forms.post_meeting import Choices, set_field_choices
+from mulin.core.forms.fields import AreaField, TokenForm, WholeNumberField
 from mulin.core.groups.models import Group
 from mulin.core.meetings.rules import ChannelCount, Procedure
-from mulin.core.meetings.rules.wording import CHANNEL
+from mulin.core.meetings.rules.procedure_text import CHANNEL
 
 CHOOSE, MOST = ("", _("请选择")), 100_000
 

@@ -12,7 +12,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.deliberation.models import Count as StoredCount
 from mulin.apps.deliberation.models import Side
-from mulin.core.fields import AreaField, MomentField, WholeNumberField
+from mulin.core.forms.fields import AreaField, MomentField, WholeNumberField
 from mulin.core.meetings.rules import ChannelCount
 from mulin.core.meetings.rules.procedure import CHANNELS
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.paper.frame import MeetingLetterhead
+from mulin.apps.deliberation.paper.page_layout import MeetingLetterhead
 from mulin.apps.deliberation.rules.minutes import parse_minutes
-from mulin.core.language import format_short_date, is_english_active
+from mulin.core.i18n.language import format_short_date, is_english_active
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Meeting
 from mulin.core.records.days import to_local_date

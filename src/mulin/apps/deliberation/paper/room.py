@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.paper.frame import MeetingLetterhead
+from mulin.apps.deliberation.paper.page_layout import MeetingLetterhead
 from mulin.apps.deliberation.queries.meeting import MeetingPage
-from mulin.apps.deliberation.queries.ticking import OptionBallotSummary
-from mulin.core import costs
-from mulin.core.language import is_english_active
-from mulin.core.meetings.rules.wording import format_speaking_time
+from mulin.apps.deliberation.queries.option_ballots import OptionBallotSummary
+from mulin.core.i18n.language import is_english_active
+from mulin.core.meetings.rules.procedure_text import format_speaking_time
+from mulin.core.parsing import amounts
 from mulin.engines import typeset
 from mulin.engines.typeset.ballot import LONGEST_MOTION
 
@@ -96,12 +96,12 @@ def build_option_ballots(
     """Build anonymous, unnumbered ballots on which members tick an item's spending options."""
     state = ticked.state
     rule = _("一共 %(money)s。想办的，在框里打勾；勾多的先办，钱不够的跳过。不写名字。") % {
-        "money": costs.format_amount(state.money)
+        "money": amounts.format_amount(state.money)
     }
     if state.most:
         rule += _("最多勾 %(n)s 项，多了作废。") % {"n": state.most}
     offered = [
-        _("%(name)s（%(title)s）") % {"name": f"{n}. {name}", "title": costs.format_amount(cost)}
+        _("%(name)s（%(title)s）") % {"name": f"{n}. {name}", "title": amounts.format_amount(cost)}
         for n, (name, cost) in enumerate(state.options, 1)
     ]
     sheet = typeset.LargePrint(

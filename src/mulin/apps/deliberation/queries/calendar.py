@@ -10,7 +10,7 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
-from mulin.core.calendar_feed import FeedEvent
+from mulin.core.exports.calendar_feed import FeedEvent
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.meetings.models import Meeting
 

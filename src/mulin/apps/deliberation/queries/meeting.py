@@ -18,13 +18,14 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from mulin.apps.deliberation.models import Appraisal, Duty, Opinion, Resolution, ResolvedMatter, Side, Speech
-from mulin.apps.deliberation.queries.course import list_linked_meetings
-from mulin.apps.deliberation.queries.ticking import OptionBallotSummary, find_option_ballots
-from mulin.apps.deliberation.rules import counting, room, state
+from mulin.apps.deliberation.queries.option_ballots import OptionBallotSummary, find_option_ballots
+from mulin.apps.deliberation.queries.related_meetings import list_linked_meetings
+from mulin.apps.deliberation.rules import room, state, vote_counts
 from mulin.apps.deliberation.rules.state import Room
-from mulin.core import gate, language
+from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
+from mulin.core.i18n import language
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Answer, Attendance, Capacity, Meeting
 from mulin.core.meetings.queries import get_visible_threads_by_number, list_visible_roll
@@ -199,8 +200,8 @@ def _group_speeches_by_side(said: Room, order: int, texts: Mapping[str, str]) ->
 
 
 def _describe_vote_with_doubt(meeting: rules.MeetingState, motion: state.Motion) -> str:
-    doubt = counting.find_vote_invalidity(meeting, motion)
-    return counting.describe_motion_result(meeting, motion) + (
+    doubt = vote_counts.find_vote_invalidity(meeting, motion)
+    return vote_counts.describe_motion_result(meeting, motion) + (
         _("这次表决要重来：%(why)s") % {"why": doubt} if doubt else ""
     )
 

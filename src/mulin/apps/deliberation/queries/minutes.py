@@ -9,7 +9,7 @@ from datetime import datetime
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext, override
 
-from mulin.apps.deliberation.paper.frame import format_meeting_time
+from mulin.apps.deliberation.paper.page_layout import format_meeting_time
 from mulin.apps.deliberation.queries.meeting import AgendaItemSummary, MeetingPage, MeetingRecord, build_meeting_page
 from mulin.apps.deliberation.rules.minutes import (
     MinutesSection,
@@ -18,12 +18,12 @@ from mulin.apps.deliberation.rules.minutes import (
     format_minutes_text,
 )
 from mulin.apps.deliberation.rules.room import ROOM_EVENT_TYPES
-from mulin.core.access.naming import get_public_actor_names
+from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.gate import ANONYMOUS
-from mulin.core.language import format_short_date
+from mulin.core.i18n.language import format_short_date
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Capacity
-from mulin.core.meetings.rules.moments import format_clock_time
+from mulin.core.meetings.rules.time_formats import format_clock_time
 from mulin.core.records.days import to_local_date
 
 RECORDER_EVENT_TYPES = frozenset({"signed_in", "opened", "disposed", "closed", *ROOM_EVENT_TYPES})

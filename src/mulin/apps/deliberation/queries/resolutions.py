@@ -15,9 +15,9 @@ from mulin.apps.deliberation.models import Duty, Resolution, ResolutionObjection
 from mulin.apps.deliberation.queries.meeting import DutyProgress, list_duties_with_appraisals, list_duty_progress
 from mulin.apps.deliberation.rules import resolution as rules
 from mulin.core import gate
-from mulin.core.access.naming import get_public_actor_names
+from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.gate import Viewer
-from mulin.core.language import format_short_date
+from mulin.core.i18n.language import format_short_date
 from mulin.core.meetings.queries import get_visible_threads_by_number
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Thread

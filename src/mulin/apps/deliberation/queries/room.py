@@ -12,11 +12,11 @@ from django.db.models import Exists, OuterRef
 from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.models import Duty, Motion, Opinion, ResolvedMatter, Side
-from mulin.apps.deliberation.queries.comers import describe_listed_residence
-from mulin.apps.deliberation.queries.sitters import RoomAttendee, list_room_attendees
-from mulin.apps.deliberation.queries.ticking import OptionBallotSummary, find_option_ballots
-from mulin.apps.deliberation.rules import counting, speaking
+from mulin.apps.deliberation.queries.attendees import RoomAttendee, list_room_attendees
+from mulin.apps.deliberation.queries.option_ballots import OptionBallotSummary, find_option_ballots
+from mulin.apps.deliberation.queries.sign_in_search import describe_listed_residence
 from mulin.apps.deliberation.rules import room as rules
+from mulin.apps.deliberation.rules import speaking_queue, vote_counts
 from mulin.apps.deliberation.rules import state as states
 from mulin.core.gate import Viewer
 from mulin.core.meetings import drafts
@@ -281,7 +281,7 @@ class _RoomItemBuilder:
             item=item,
             queue=[
                 QueuedSpeaker(name, self.people[self.room.speeches[name].seat], self.room.speeches[name].side)
-                for name in speaking.order_speaking_queue(self.room, order, self.state.procedure)
+                for name in speaking_queue.order_speaking_queue(self.room, order, self.state.procedure)
                 if self.room.speeches[name].seat in self.people
             ],
             before=self.build_motion_row(before) if before else None,
@@ -300,8 +300,8 @@ class _RoomItemBuilder:
 
     def build_motion_row(self, name: str) -> MotionRow:
         motion = self.room.motions[name]
-        result = counting.describe_motion_result(self.state, motion)
-        doubt = counting.find_vote_invalidity(self.state, motion) if motion.vote else ""
+        result = vote_counts.describe_motion_result(self.state, motion)
+        doubt = vote_counts.find_vote_invalidity(self.state, motion) if motion.vote else ""
         return MotionRow(
             name, motion, self.format_attendee(motion.mover), self.format_attendee(motion.seconder), result, doubt
         )

@@ -7,8 +7,8 @@ from datetime import datetime
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.rules import counting
-from mulin.apps.deliberation.rules.asking import (
+from mulin.apps.deliberation.rules import vote_counts
+from mulin.apps.deliberation.rules.preconditions import (
     get_act_time,
     require_agenda_item,
     require_attendee_present,
@@ -33,12 +33,12 @@ def _replace_motion(room: Room, name: str, motion: Motion) -> Room:
 
 def _require_voting_attendee(meeting: MeetingState, seat: str, said: MeetingEntry, item: int) -> None:
     require_may_debate(meeting, seat, get_act_time(said))
-    require(counting.has_vote_on_item(meeting, seat, item), _("列席的和要回避的不能提动议、附议。"))
+    require(vote_counts.has_vote_on_item(meeting, seat, item), _("列席的和要回避的不能提动议、附议。"))
 
 
 def require_votable_item(meeting: MeetingState, item: int, at: datetime) -> None:
     """Refuse unless the procedure lets the agenda item be voted on at this time, ignoring the quorum."""
-    found = list_action_violations(counting.get_meeting_procedure(meeting), meeting, "vote", at, item)
+    found = list_action_violations(vote_counts.get_meeting_procedure(meeting), meeting, "vote", at, item)
     require_no_blocking_violations(finding for finding in found if finding.code != "quorum")
 
 
@@ -117,13 +117,13 @@ def apply_vote_counted(room: Room, meeting: MeetingState, said: MeetingEntry) ->
     """
     fact = said.payload
     motion = _get_motion(room, fact["motion"])
-    again = motion.state in DECIDED and counting.find_vote_invalidity(meeting, motion)
+    again = motion.state in DECIDED and vote_counts.find_vote_invalidity(meeting, motion)
     require(motion.state not in DECIDED or again, _("这个动议已经记过票数了。记错了，请用“更正票数”。"))
     require(motion.state == "closed" or again, _("先结束讨论，再表决。"))
     require_votable_item(meeting, motion.item, get_act_time(said))
-    vote = counting.compute_vote(meeting, motion.item, get_act_time(said), counting.parse_counts(fact["counts"]))
+    vote = vote_counts.compute_vote(meeting, motion.item, get_act_time(said), vote_counts.parse_counts(fact["counts"]))
     require(
-        counting.serialize_vote_figures(vote) == {name: fact[name] for name in counting.RECORDED_VOTE_FIELDS},
+        vote_counts.serialize_vote_figures(vote) == {name: fact[name] for name in vote_counts.RECORDED_VOTE_FIELDS},
         _("记下的票数和算出来的不一样。"),
     )
     motion = _move_vote_to_history(motion)
@@ -147,10 +147,10 @@ def apply_count_corrected(room: Room, meeting: MeetingState, said: MeetingEntry)
         raise Refusal(_("这个动议还没有记过票数。"))
     require(meeting.confirmed_at is None, _("纪要已经确认，不能再改；可以加一条说明。"))
     require(fact["reason"], _("请写为什么更正，比如照计票单核对过。"))
-    vote = counting.compute_vote(meeting, motion.item, motion.vote.at, counting.parse_counts(fact["counts"]))
+    vote = vote_counts.compute_vote(meeting, motion.item, motion.vote.at, vote_counts.parse_counts(fact["counts"]))
     require(vote.counts != motion.vote.counts, _("和现在记的票数一样，不用更正。"))
     require(
-        counting.serialize_vote_figures(vote) == {name: fact[name] for name in counting.RECORDED_VOTE_FIELDS},
+        vote_counts.serialize_vote_figures(vote) == {name: fact[name] for name in vote_counts.RECORDED_VOTE_FIELDS},
         _("记下的票数和算出来的不一样。"),
     )
     # Reversing an amendment's verdict changes the main motion's text, which is possible only while that is
@@ -174,7 +174,7 @@ def apply_motion_reopened(room: Room, meeting: MeetingState, said: MeetingEntry)
     name = said.payload["motion"]
     motion = _get_motion(room, name)
     require(
-        motion.state == "closed" or counting.find_vote_invalidity(meeting, motion), _("这次表决是算数的，不用重议。")
+        motion.state == "closed" or vote_counts.find_vote_invalidity(meeting, motion), _("这次表决是算数的，不用重议。")
     )
     state = "void" if meeting.items[motion.item].disposition else "moved"
     if motion.amends:

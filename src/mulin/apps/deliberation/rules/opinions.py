@@ -6,8 +6,8 @@ from dataclasses import replace
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.rules.asking import get_act_time, require_agenda_item, require_attendee_present
-from mulin.apps.deliberation.rules.speaking import SIDES
+from mulin.apps.deliberation.rules.preconditions import get_act_time, require_agenda_item, require_attendee_present
+from mulin.apps.deliberation.rules.speaking_queue import SIDES
 from mulin.apps.deliberation.rules.state import Appraisal, Opinion, Room
 from mulin.core.meetings.rules.state import MeetingEntry, MeetingState
 from mulin.core.refusals import require

@@ -9,7 +9,7 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.core.language import format_short_date
+from mulin.core.i18n.language import format_short_date
 from mulin.core.meetings.rules.state import MeetingEntry
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require

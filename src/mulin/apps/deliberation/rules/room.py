@@ -12,11 +12,11 @@ from dataclasses import replace
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.rules import motions, opinions, speaking, ticking
-from mulin.apps.deliberation.rules.asking import get_act_time, require_agenda_item, require_attendee_present
+from mulin.apps.deliberation.rules import motions, opinions, option_ballots, speaking_queue
+from mulin.apps.deliberation.rules.preconditions import get_act_time, require_agenda_item, require_attendee_present
 from mulin.apps.deliberation.rules.state import Remark, Room
 from mulin.core.meetings import rules
-from mulin.core.meetings.rules.asking import is_in_session
+from mulin.core.meetings.rules.preconditions import is_in_session
 from mulin.core.meetings.rules.state import MeetingEntry, MeetingState
 from mulin.core.refusals import Refusal, require
 
@@ -41,9 +41,9 @@ def _apply_series_joined(room: Room, _meeting: MeetingState, said: MeetingEntry)
 
 
 _STEPS: dict[str, Callable[[Room, MeetingState, MeetingEntry], Room]] = {
-    "speech_asked": speaking.apply_floor_requested,
-    "speech_waived": speaking.apply_floor_request_withdrawn,
-    "spoken": speaking.apply_speech_given,
+    "speech_asked": speaking_queue.apply_floor_requested,
+    "speech_waived": speaking_queue.apply_floor_request_withdrawn,
+    "spoken": speaking_queue.apply_speech_given,
     "motion_moved": motions.apply_motion_moved,
     "motion_seconded": motions.apply_motion_seconded,
     "motion_amended": motions.apply_motion_reworded,
@@ -52,10 +52,10 @@ _STEPS: dict[str, Callable[[Room, MeetingState, MeetingEntry], Room]] = {
     "counted": motions.apply_vote_counted,
     "count_corrected": motions.apply_count_corrected,
     "motion_reopened": motions.apply_motion_reopened,
-    "options_listed": ticking.apply_options_listed,
-    "slips_typed": ticking.apply_option_ballots_entered,
-    "slip_corrected": ticking.apply_option_ballot_corrected,
-    "queue_cleared": speaking.apply_queue_cleared,
+    "options_listed": option_ballots.apply_options_listed,
+    "slips_typed": option_ballots.apply_option_ballots_entered,
+    "slip_corrected": option_ballots.apply_option_ballot_corrected,
+    "queue_cleared": speaking_queue.apply_queue_cleared,
     "opinion_given": opinions.apply_opinion_given,
     "opinion_answered": opinions.apply_opinion_answered,
     "appraised": opinions.apply_appraisal_given,

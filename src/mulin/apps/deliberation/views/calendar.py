@@ -6,8 +6,8 @@ from django.http import Http404, HttpResponse
 
 from mulin.apps.deliberation.queries import calendar as queries
 from mulin.apps.deliberation.views.meetings import get_meeting_or_404
-from mulin.core.calendar_feed import serve_calendar_feed
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.exports.calendar_feed import serve_calendar_feed
+from mulin.core.web.pages import Request, declare_page_access
 
 
 @declare_page_access(everybody=True, program=True)

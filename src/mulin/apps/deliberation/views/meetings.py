@@ -17,10 +17,10 @@ from mulin.core.gate import ANONYMOUS
 from mulin.core.meetings import queries
 from mulin.core.meetings.models import Meeting
 from mulin.core.notifications.follow_form import handle_follow_form
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.queries import list_communities
 from mulin.core.records.fragment_cache import get_cached_fragment
-from mulin.core.submit import get_form_status_code
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code
 
 PAGE_SIZE = 20
 

@@ -17,12 +17,12 @@ from mulin.apps.deliberation.forms.objections import CounterObjectionForm, OwnOb
 from mulin.apps.deliberation.models import Resolution, ResolutionObjection
 from mulin.apps.deliberation.views.resolutions import get_resolution_or_404
 from mulin.core import gate
-from mulin.core.access import limits, person_lookup
-from mulin.core.language import format_short_date
-from mulin.core.meetings.views.asked import submit_form_action
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.access import person_lookup, rate_limits
+from mulin.core.i18n.language import format_short_date
+from mulin.core.meetings.views.page_context import submit_form_action
 from mulin.core.refusals import Refusal
-from mulin.core.submit import INVALID_FORM_STATUS
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import INVALID_FORM_STATUS
 from mulin.core.workbench import Action, ActionSubject, serve_action
 
 MAX_OBJECTIONS_PER_DAY = 30  # from one sender; the Wi-Fi of a hall gives many neighbours one address
@@ -36,8 +36,8 @@ def submit_resolution_objection(request: Request, number: str) -> HttpResponse:
     kind = CounterObjectionForm if worker else OwnObjectionForm if by.person else VisitorObjectionForm
 
     def act(form: OwnObjectionForm) -> None:
-        data, sender = form.cleaned_data, by.ref or limits.get_client_ip(request)
-        if not worker and not limits.consume_attempt(
+        data, sender = form.cleaned_data, by.ref or rate_limits.get_client_ip(request)
+        if not worker and not rate_limits.consume_attempt(
             f"object:{sender}", limit=MAX_OBJECTIONS_PER_DAY, window=timedelta(days=1), now=now
         ):
             raise Refusal(_("今天从这里说的太多了。请明天再说，或者打值班电话，我们替您记。"))

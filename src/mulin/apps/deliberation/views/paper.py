@@ -17,24 +17,24 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.deliberation.models import Motion
-from mulin.apps.deliberation.paper import after, before, room
-from mulin.apps.deliberation.paper.frame import MeetingLetterhead, build_meeting_letterhead
+from mulin.apps.deliberation.paper import post_meeting, pre_meeting, room
 from mulin.apps.deliberation.paper.minutes import build_minutes_printout
+from mulin.apps.deliberation.paper.page_layout import MeetingLetterhead, build_meeting_letterhead
 from mulin.apps.deliberation.queries.meeting import MeetingPage, build_meeting_page, load_meeting_record
 from mulin.apps.deliberation.rules.state import OPEN
 from mulin.apps.deliberation.views.meetings import get_meeting_or_404
 from mulin.core import gate
 from mulin.core.access import qr
-from mulin.core.exports import NOBODY, Disclosure, iter_column_uuids, render_printout
+from mulin.core.exports.disclosure import NOBODY, Disclosure, iter_column_uuids, render_printout
+from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.gate import Viewer
 from mulin.core.meetings.queries import list_visible_roll
 from mulin.core.meetings.rules import count_entitled_voters, list_voting_seats
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.pdf_response import render_pdf_response
 from mulin.core.records.days import to_local_date
 from mulin.core.records.queries import find_latest_sealed_day
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines import typeset
-from mulin.engines.typeset.press import DocumentKind
+from mulin.engines.typeset.rendering import DocumentKind
 
 MAX_COPIES = 200  # slips or ballots in one run
 
@@ -97,7 +97,7 @@ class MeetingPrintoutType:
 
 def _build_requested_notice(asked: PrintoutRequest) -> PrintoutPieces:
     paper = "A3" if asked.query.get("paper") == "A3" else "A4"
-    return before.build_meeting_notice(asked.page, asked.frame, paper=paper)  # type: ignore[arg-type]
+    return pre_meeting.build_meeting_notice(asked.page, asked.frame, paper=paper)  # type: ignore[arg-type]
 
 
 def _build_latest_minutes(asked: PrintoutRequest) -> PrintoutPieces:
@@ -127,12 +127,12 @@ def _build_sign_in_sheet_disclosure(asked: PrintoutRequest) -> Disclosure:
 PAPERS: dict[str, MeetingPrintoutType] = {
     "notice": MeetingPrintoutType(_("通知"), "poster", _build_requested_notice),
     "agenda": MeetingPrintoutType(
-        _("议程和材料"), "record", lambda asked: before.build_agenda_printout(asked.page, asked.frame)
+        _("议程和材料"), "record", lambda asked: pre_meeting.build_agenda_printout(asked.page, asked.frame)
     ),
     "sign-in": MeetingPrintoutType(
         _("签到表"),
         "list",
-        lambda asked: before.build_sign_in_sheet(
+        lambda asked: pre_meeting.build_sign_in_sheet(
             asked.page, asked.frame, list(list_visible_roll(asked.page.meeting, asked.viewer))
         ),
         kept=True,
@@ -157,15 +157,15 @@ PAPERS: dict[str, MeetingPrintoutType] = {
     ),
     "options": MeetingPrintoutType(_("勾的单子"), "large_print", _build_requested_option_ballots, kept=True),
     "result": MeetingPrintoutType(
-        _("结果"), "poster", lambda asked: after.build_meeting_result_poster(asked.page, asked.frame)
+        _("结果"), "poster", lambda asked: post_meeting.build_meeting_result_poster(asked.page, asked.frame)
     ),
     "objections": MeetingPrintoutType(
         _("异议条"),
         "small_form",
-        lambda asked: after.build_objection_forms(asked.page, asked.frame, count=asked.get_copy_count(4)),
+        lambda asked: post_meeting.build_objection_forms(asked.page, asked.frame, count=asked.get_copy_count(4)),
     ),
     "promises": MeetingPrintoutType(
-        _("答应的和做到的"), "poster", lambda asked: after.build_commitments_poster(asked.page, asked.frame)
+        _("答应的和做到的"), "poster", lambda asked: post_meeting.build_commitments_poster(asked.page, asked.frame)
     ),
     "minutes": MeetingPrintoutType(_("会议纪要"), "record", _build_latest_minutes),
 }

@@ -10,8 +10,8 @@ from django.utils import timezone
 from mulin.apps.deliberation.models import Resolution
 from mulin.apps.deliberation.queries import resolutions as queries
 from mulin.core import gate
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.queries import list_communities
+from mulin.core.web.pages import Request, declare_page_access
 
 PAGE_SIZE = 20
 

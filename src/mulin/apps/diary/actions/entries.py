@@ -23,12 +23,12 @@ from mulin.apps.diary.models import DiaryAddition, DiaryEntry, DiaryPhoto, Diary
 from mulin.apps.diary.search import DIARY
 from mulin.apps.voice.actions import intake
 from mulin.apps.voice.actions.intake import ANONYMOUS, Speaker
+from mulin.apps.voice.actions.location import NOWHERE, ProblemLocation, parse_problem_location
 from mulin.apps.voice.actions.photos import Photo
-from mulin.apps.voice.actions.slips import Receipt
-from mulin.apps.voice.actions.whereabouts import NOWHERE, ProblemLocation, parse_problem_location
+from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.models import Channel, Voice, VoiceKind
 from mulin.apps.voice.rules.attachment_roles import REPORT_RECORDING
-from mulin.apps.voice.rules.words import RECORDING_PLACEHOLDER
+from mulin.apps.voice.rules.text_cleaning import RECORDING_PLACEHOLDER
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Household, Person
@@ -37,9 +37,9 @@ from mulin.core.places.address import extract_leading_address
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_place_by_address
 from mulin.core.records import attachments, idempotency, search
+from mulin.core.records.audio import ValidatedRecording
 from mulin.core.records.day_corrections import record_date_correction
 from mulin.core.records.locking import lock_row_or_404
-from mulin.core.records.sound import ValidatedRecording
 from mulin.core.refusals import Refusal
 
 

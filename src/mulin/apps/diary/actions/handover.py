@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.diary.models import DiaryHandOver
-from mulin.core.access.actions.looks import log_access
+from mulin.core.access.actions.access_log import log_access
 from mulin.core.access.models import Login
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person

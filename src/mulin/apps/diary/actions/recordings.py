@@ -10,8 +10,8 @@ from mulin.apps.diary.models import DiaryEntry, DiaryRecording
 from mulin.core import jobs
 from mulin.core.gate import SYSTEM
 from mulin.core.jobs.work import JobRun
-from mulin.core.records import sound
-from mulin.core.records.sound import ValidatedRecording
+from mulin.core.records import audio
+from mulin.core.records.audio import ValidatedRecording
 
 CONVERT = "diary.convert_recording"
 
@@ -28,7 +28,7 @@ def _run_conversion_job(work: JobRun) -> None:
     if row is None or work.cursor.get("converted"):
         return
     with work.held():
-        converted = sound.convert_to_aac(bytes(row.sound))
+        converted = audio.convert_to_aac(bytes(row.sound))
     if converted:
         with work.step(converted=True):
             rows.update(sound=converted.data, content_type=converted.content_type)

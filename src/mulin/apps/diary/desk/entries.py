@@ -22,13 +22,13 @@ from mulin.apps.diary.actions.entries import DiaryInput, Resolution
 from mulin.apps.diary.forms import DiaryForm
 from mulin.apps.diary.models import DiaryEntry, DiaryThing, Way
 from mulin.apps.diary.queries import entries as queries
-from mulin.apps.diary.queries.book import list_diary_volumes
+from mulin.apps.diary.queries.volumes import list_diary_volumes
 from mulin.apps.voice.desk.intake import list_recordable_communities
 from mulin.core.gate import Viewer
-from mulin.core.language import format_short_date
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.i18n.language import format_short_date
 from mulin.core.records.days import to_local_date
-from mulin.core.submit import refusal_as_form_error
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import refusal_as_form_error
 from mulin.core.workbench import (
     Cell,
     ChoiceFilter,

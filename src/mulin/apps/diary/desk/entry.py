@@ -29,18 +29,18 @@ from mulin.apps.diary.forms import (
 from mulin.apps.diary.models import DiaryEntry, DiaryPhoto, DiaryRecording
 from mulin.apps.diary.queries import entries as queries
 from mulin.apps.diary.rules import can_edit_entry_text, compute_text_digest
-from mulin.apps.voice.actions import whereabouts
+from mulin.apps.voice.actions import location
 from mulin.apps.voice.desk.intake import list_recordable_communities
 from mulin.core import gate
-from mulin.core.language import format_short_date, to_local_time
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.i18n.language import format_short_date, to_local_time
 from mulin.core.people.models import Person
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.address import extract_leading_address
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
-from mulin.core.records import sound
+from mulin.core.records import audio
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, TimelineItem, build_due_cell, serve_action, serve_record
 
 
@@ -56,7 +56,7 @@ def _submit_voice_from_entry(
         words=data["words"],
         kind=data["kind"],
         place=place,
-        where=whereabouts.parse_problem_location(data["where"], home=place),
+        where=location.parse_problem_location(data["where"], home=place),
         person=next((one for one in people if str(one.uuid) == data["person"]), None),
         with_photos=data.get("with_photos", False),
         with_recording=data.get("with_recording", False),
@@ -220,7 +220,7 @@ def play_diary_recording(request: Request, uuid: UUID) -> HttpResponse:
     """Return a diary recording to anybody who may read its entry."""
     readable = gate.filter_visible(DiaryEntry.objects.all(), request.viewer, "read")
     row = get_object_or_404(DiaryRecording, uuid=uuid, entry__in=readable)
-    return sound.serve_recording(request, bytes(row.sound), row.content_type)
+    return audio.serve_recording(request, bytes(row.sound), row.content_type)
 
 
 @declare_page_access(verb="voice.record", get=False, post=True)

@@ -17,10 +17,10 @@ from mulin.apps.diary.desk.entries import build_entry_columns
 from mulin.apps.diary.forms import HandOverForm
 from mulin.apps.diary.models import DiaryHandOver
 from mulin.apps.diary.queries import entries as queries
-from mulin.apps.diary.queries.book import list_diary_volumes
-from mulin.core.access.naming import get_public_actor_names
-from mulin.core.pages import Request, declare_page_access
+from mulin.apps.diary.queries.volumes import list_diary_volumes
+from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
     ActionSubject,

@@ -16,12 +16,12 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.diary.paper import render_diary_volume, render_excerpts_for_person
-from mulin.apps.diary.queries import book as queries
+from mulin.apps.diary.queries import volumes as queries
 from mulin.apps.diary.queries.entries import ROWS, get_handover_time
-from mulin.core.access.actions.looks import log_access
-from mulin.core.access.naming import get_public_actor_names
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.access.actions.access_log import log_access
+from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 
 YEARS = range(1900, 3000)
 

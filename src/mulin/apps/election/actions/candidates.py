@@ -9,7 +9,7 @@ from datetime import date, datetime, timedelta
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.election.actions.holding import (
+from mulin.apps.election.actions.election_transaction import (
     ElectionTransaction,
     PersonOrName,
     election_transaction,
@@ -19,16 +19,16 @@ from mulin.apps.election.actions.voters import describe_voter_ineligibility
 from mulin.apps.election.life_events import format_vacancy_key
 from mulin.apps.election.models import Candidate, Pledge
 from mulin.apps.election.policies import list_household_candidacies, list_recusing_candidacies
-from mulin.apps.election.queries.file import compute_candidate_digest
-from mulin.apps.election.rules import marks, preparing, wording
-from mulin.apps.election.rules.usual import ElectionRules
+from mulin.apps.election.queries.election_file import compute_candidate_digest
+from mulin.apps.election.rules import ballot_marks, preparation, rules_text
+from mulin.apps.election.rules.defaults import ElectionRules
 from mulin.core import gate
 from mulin.core.access.actions.tasks import release_tasks_of_barred_staff
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.meetings.actions.calling import clean_long_text, clean_required_line
+from mulin.core.meetings.actions.scheduling import clean_long_text, clean_required_line
 from mulin.core.people.life_events import fill_vacancy
 from mulin.core.places.models import Kind
-from mulin.core.places.normal import build_name_key, collapse_whitespace
+from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.refusals import require
 
 MAX_PLEDGES = 5
@@ -59,7 +59,7 @@ def list_related_candidates(held: ElectionTransaction, row: Candidate, said: Seq
 def _record_eligibility_check(held: ElectionTransaction, row: Candidate, checker: str, kin: Sequence[int] = ()) -> None:
     row.checker = clean_required_line(checker, 80, _("请写是谁审查的。"))
     row.save(update_fields=["checker"])  # first: with it a name that was written in stands, and cannot check itself
-    for name in marks.split_typed_names(row.checker):
+    for name in ballot_marks.split_typed_names(row.checker):
         held.require_no_conflict(name)
     named_kin = {"kin": list_related_candidates(held, row, kin)} if kin else {}
     held.apply_entry("candidate_checked", {"key": str(row.order), **named_kin})
@@ -72,7 +72,10 @@ def _lapse_conflicted_checks(held: ElectionTransaction, row: Candidate) -> None:
     hers = {
         checker
         for checker in {one.checker for one in rivals}
-        if any(list_household_candidacies(name).filter(pk=row.pk).exists() for name in marks.split_typed_names(checker))
+        if any(
+            list_household_candidacies(name).filter(pk=row.pk).exists()
+            for name in ballot_marks.split_typed_names(checker)
+        )
     }
     for one in rivals:
         key = str(one.order)
@@ -146,7 +149,7 @@ def nominate_candidate(
             "candidate_nominated",
             {
                 "key": str(row.order),
-                "posts": [post for post in wording.POSTS if post in posts],
+                "posts": [post for post in rules_text.POSTS if post in posts],
                 "woman": woman,
                 "kin": list_related_candidates(held, row, kin),
                 "proposer": proposer,
@@ -261,7 +264,7 @@ def confirm_several_candidates(
     """Confirm several candidates as eligible at once, the most recommended first."""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
-            for order in sorted(orders, key=lambda one: -preparing.count_recommendations(held.state, str(one))[0]):
+            for order in sorted(orders, key=lambda one: -preparation.count_recommendations(held.state, str(one))[0]):
                 confirm_candidate_eligible(number=number, order=order, checker=checker, by=by, now=now)
 
 

@@ -15,7 +15,7 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin import canon
-from mulin.apps.election.actions.holding import (
+from mulin.apps.election.actions.election_transaction import (
     ElectionTransaction,
     PersonOrName,
     election_transaction,
@@ -23,12 +23,12 @@ from mulin.apps.election.actions.holding import (
 )
 from mulin.apps.election.life_events import format_vacancy_key
 from mulin.apps.election.models import Seat, Sheet, Table
-from mulin.apps.election.queries.file import compute_table_digest
-from mulin.apps.election.rules import marks, paper_sums, voting
+from mulin.apps.election.queries.election_file import compute_table_digest
+from mulin.apps.election.rules import ballot_marks, paper_tallies, voting
 from mulin.core.access import tokens
 from mulin.core.gate import Viewer
 from mulin.core.people.life_events import fill_vacancy
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.records.locking import bulk_save_locked_rows
 from mulin.core.refusals import Refusal, require
 from mulin.engines import tally
@@ -160,7 +160,7 @@ def _serialize_checked_reading(ballot: tally.Ballot, reading: tally.Reading) -> 
         ballot.check(reading)
     except ValueError as error:
         raise Refusal(_("录的内容和这次的选票对不上，请重新打开这一页。")) from error
-    return marks.serialize_ballot_reading(reading)
+    return ballot_marks.serialize_ballot_reading(reading)
 
 
 def record_typed_ballots(*, seat: Seat, readings: Mapping[int, tally.Reading], now: datetime) -> None:
@@ -188,7 +188,9 @@ def record_typed_ballots(*, seat: Seat, readings: Mapping[int, tally.Reading], n
             setattr(sheet, seat.role, text)
             if sheet.first and sheet.second:
                 differ = tally.differences(
-                    vote.ballot, marks.parse_ballot_reading(sheet.first), marks.parse_ballot_reading(sheet.second)
+                    vote.ballot,
+                    ballot_marks.parse_ballot_reading(sheet.first),
+                    ballot_marks.parse_ballot_reading(sheet.second),
                 )
                 sheet.agreed = "" if differ else sheet.first
             typed.append(sheet)
@@ -250,13 +252,13 @@ def reopen_counting_table(*, seat: Seat, now: datetime, key: str = "") -> None:
     with _lock_election_for_seat(seat, (Seat.Role.SCRUTINEER,), now, key) as held:
         if not held.is_replay:
             held.apply_entry("table_reopened", {"table": seat.table.order})
-            seat.table.sheets.filter(number=paper_sums.TOTALS_SHEET_NUMBER).delete()  # both enter the sums anew
+            seat.table.sheets.filter(number=paper_tallies.TOTALS_SHEET_NUMBER).delete()  # both enter the sums anew
 
 
-def enter_paper_totals(*, seat: Seat, sums: paper_sums.PaperSums, now: datetime) -> None:
+def enter_paper_totals(*, seat: Seat, sums: paper_tallies.PaperSums, now: datetime) -> None:
     """Store a typist's copy of the signed tally sheet; it is correctable until both agree, closing the table."""
     with _lock_election_for_seat(seat, TYPISTS, now) as held:
-        sheet, _new = Sheet.objects.get_or_create(table=seat.table, number=paper_sums.TOTALS_SHEET_NUMBER)
+        sheet, _new = Sheet.objects.get_or_create(table=seat.table, number=paper_tallies.TOTALS_SHEET_NUMBER)
         if getattr(sheet, seat.role) == sums.text:
             return
         vote = voting.require_open_table(held.state, seat.table.order)
@@ -264,10 +266,12 @@ def enter_paper_totals(*, seat: Seat, sums: paper_sums.PaperSums, now: datetime)
         left = vote.papers.returned - sum(one.papers for one in vote.tables.values() if one)
         said = _("收回的票里，别的桌没有计的只有 %(left)s 张，这里写了 %(papers)s 张。请核对。")
         require(sums.papers <= left, said % {"left": left, "papers": sums.papers})
-        paper_sums.convert_paper_totals(vote.ballot, sums, held.build_write_in_resolver(vote), held.get_candidate_name)
+        paper_tallies.convert_paper_totals(
+            vote.ballot, sums, held.build_write_in_resolver(vote), held.get_candidate_name
+        )
         setattr(sheet, seat.role, sums.text)
         entries = [
-            paper_sums.flatten_paper_totals(vote.ballot, paper_sums.parse_paper_totals(one))
+            paper_tallies.flatten_paper_totals(vote.ballot, paper_tallies.parse_paper_totals(one))
             for one in (sheet.first, sheet.second)
             if one
         ]

@@ -9,10 +9,10 @@ from django.db.models import Q, QuerySet
 from django.urls import reverse
 from django.utils import translation
 
-from mulin.apps.election.actions.holding import ElectionTransaction
+from mulin.apps.election.actions.election_transaction import ElectionTransaction
 from mulin.apps.election.models import Candidate, Election, Voter
 from mulin.core.meetings.personal_data import ERASED_NAME
-from mulin.core.notifications import appointments, bare_names, direct
+from mulin.core.notifications import appointments, bare_names, direct_recipients
 from mulin.core.notifications.actions import Addressee
 from mulin.core.notifications.appointments import AppointmentSubject, DateChange, DateChangeNotice
 from mulin.core.notifications.date_wording import DateWordingStyle, Phrase, Slot
@@ -50,7 +50,7 @@ def list_unregistered(row: Election) -> list[tuple[str, Addressee]]:
     """Return, with their app, the candidates and voters concerned who are known only by name."""
     lists = row.candidates.filter(withdrawn=False), _find_arranged(row)
     lines = [line for rows in lists for line in rows.filter(person=None).exclude(name=ERASED_NAME).values_list("uuid")]
-    return [(direct.APP, bare_names.address_line(line, row.place.path)) for (line,) in dict.fromkeys(lines)]
+    return [(direct_recipients.APP, bare_names.address_line(line, row.place.path)) for (line,) in dict.fromkeys(lines)]
 
 
 def find_names(lines: Collection[UUID]) -> Iterator[tuple[UUID, str]]:

@@ -13,14 +13,14 @@ from django.utils import translation
 from django.utils.translation import gettext as _
 
 from mulin.apps.election.actions.candidates import list_related_candidates
-from mulin.apps.election.actions.holding import ElectionTransaction, election_transaction
-from mulin.apps.election.actions.opening import record_posted_notice
+from mulin.apps.election.actions.election_transaction import ElectionTransaction, election_transaction
+from mulin.apps.election.actions.scheduling import record_posted_notice
 from mulin.apps.election.models import Candidate, Pledge
-from mulin.apps.election.queries import count, plan
+from mulin.apps.election.queries import count, schedule
+from mulin.apps.election.queries.election_file import WRITE_IN_PREFIX, compute_candidate_digest, compute_spelling_digest
 from mulin.apps.election.queries.eligibility import list_office_obstacles
-from mulin.apps.election.queries.file import WRITE_IN_PREFIX, compute_candidate_digest, compute_spelling_digest
 from mulin.apps.election.queries.write_ins import find_write_in_person, suggest_spelling_merges
-from mulin.apps.election.rules import ballots, voting, wording
+from mulin.apps.election.rules import ballots, rules_text, voting
 from mulin.apps.election.rules.state import Pile, Vote
 from mulin.core.events import PledgeMade, PledgeTaken, publish_event
 from mulin.core.gate import SYSTEM, Viewer
@@ -28,9 +28,9 @@ from mulin.core.groups.actions import add_group_member, appoint_to_office, end_g
 from mulin.core.groups.eligibility import describe_ineligibility
 from mulin.core.groups.models import Office
 from mulin.core.meetings import actions as meetings
-from mulin.core.meetings.actions.calling import clean_required_line
+from mulin.core.meetings.actions.scheduling import clean_required_line
 from mulin.core.meetings.models import Meeting
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.records.attachments import create_attachment
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment
@@ -172,7 +172,7 @@ def _record_result_at_meeting(held: ElectionTransaction, now: datetime) -> None:
     if meeting is None or meeting.state != Meeting.State.OPEN:
         return
     with translation.override("zh-hans"):
-        text = "当选：" + "；".join(f"{post}{names}" for post, names in plan.list_elected_by_post(held)) + "。"
+        text = "当选：" + "；".join(f"{post}{names}" for post, names in schedule.list_elected_by_post(held)) + "。"
     for item in meeting.agenda.filter(about=held.number, disposition=""):
         meetings.record_item_result(
             number=meeting.thread.number, order=item.order, text=text, by=held.convenor, now=now
@@ -214,7 +214,7 @@ def install_elected_officers(
             build_name_key(held.candidates[one].name) for keys in held.state.seated.values() for one in keys
         )
         for post, keys in held.state.seated.items():
-            title = wording.OFFICES[rules.body][post]
+            title = rules_text.OFFICES[rules.body][post]
             for row in (held.candidates[one] for one in keys):
                 note = row.note if names[build_name_key(row.name)] > 1 else ""
                 if rules.party and row.person and group.memberships.exists():  # the register has shown her a member

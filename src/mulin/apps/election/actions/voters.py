@@ -13,7 +13,7 @@ from uuid import UUID
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.election.actions.holding import (
+from mulin.apps.election.actions.election_transaction import (
     ElectionTransaction,
     PersonOrName,
     election_transaction,
@@ -21,15 +21,15 @@ from mulin.apps.election.actions.holding import (
     split_person_and_name,
 )
 from mulin.apps.election.models import Election, Voter
-from mulin.apps.election.rules import preparing, wording
-from mulin.apps.election.rules.usual import ADULT
+from mulin.apps.election.rules import preparation, rules_text
+from mulin.apps.election.rules.defaults import ADULT
 from mulin.core.gate import Viewer
-from mulin.core.meetings.actions.calling import clean_long_text
+from mulin.core.meetings.actions.scheduling import clean_long_text
 from mulin.core.people.ages import has_reached_age
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind
 from mulin.core.records.days import to_local_date
-from mulin.core.records.sealed import store_sealed_text
+from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.refusals import Refusal, require
 
 _CITY = (Voter.Ground.HUKOU, Voter.Ground.RESIDENT, Voter.Ground.WORKER)
@@ -85,7 +85,7 @@ def find_already_registered(held: ElectionTransaction, people: Sequence[Person])
 
 def _record_register_change(held: ElectionTransaction, by: int) -> None:
     require_election_ongoing(held)
-    preparing.require_open_register(held.state, held.writer.now)
+    preparation.require_open_register(held.state, held.writer.now)
     if held.state.find_first_posting_date("list"):
         held.apply_entry("voters_changed", {"by": by})
 
@@ -163,7 +163,7 @@ def record_proxy(*, number: str, voter: UUID, holder: UUID, on: date, by: Viewer
             return
         rules, giver, taker = held.state.rules, _get_registered_voter(held, voter), _get_registered_voter(held, holder)
         rule, facts = (
-            wording.format_rule_citation(rules, "proxies"),
+            rules_text.format_rule_citation(rules, "proxies"),
             {"giver": giver.name, "name": taker.name, "n": taker.held.count()},
         )
         require(rules.proxies, rule)
@@ -203,7 +203,7 @@ def assign_mobile_box(*, number: str, voter: UUID, box: int | None, by: Viewer, 
             return
         row = _get_registered_voter(held, voter)
         require_election_ongoing(held)
-        preparing.require_open_register(held.state, now)
+        preparation.require_open_register(held.state, now)
         require(box is None or held.state.boxes.get(box), _("请选一个流动票箱。"))
         require(box is None or row.holder_id is None, _("这一位已经委托别人投票了。"))
         held.row.voters.filter(pk=row.pk).update(box=held.boxes[box] if box else None)

@@ -12,12 +12,12 @@ from mulin.apps.election.desk.history import list_election_history
 from mulin.apps.election.desk.step_actions import ElectionDesk
 from mulin.apps.election.forms import people as forms
 from mulin.apps.election.policies import RUN_PERMISSION
-from mulin.apps.election.queries import plan
+from mulin.apps.election.queries import schedule
+from mulin.apps.election.queries.election_file import get_election_file_or_404
 from mulin.apps.election.queries.eligibility import list_office_obstacles
-from mulin.apps.election.queries.file import get_election_file_or_404
-from mulin.apps.election.rules import ballots, wording
-from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, declare_page_access
+from mulin.apps.election.rules import ballots, rules_text
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Cell,
     ChoiceFilter,
@@ -41,12 +41,12 @@ STATES = {
 }
 
 
-def _get_candidate_state(one: plan.CandidateRow) -> str:
+def _get_candidate_state(one: schedule.CandidateRow) -> str:
     states = {"withdrawn": one.withdrawn, "elected": one.won, "checked": one.checked, "lapsed": one.lapsed}
     return next((name for name, holds in states.items() if holds), "unchecked")
 
 
-def _build_state_cell(one: plan.CandidateRow) -> Cell:
+def _build_state_cell(one: schedule.CandidateRow) -> Cell:
     word, style = STATES[_get_candidate_state(one)]
     return Cell(word, note=one.withdrawn or one.won, style=style)
 
@@ -57,10 +57,10 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
     file = get_election_file_or_404(number, request.viewer, "run")
     desk, state = ElectionDesk(request, file), file.state
     wanted = not state.over and not state.running and state.open_seats > 0
-    note = _("姓名和参选职务公开。候选人及同住的人须回避本次选举的工作。") + wording.describe_eligibility_criteria(
+    note = _("姓名和参选职务公开。候选人及同住的人须回避本次选举的工作。") + rules_text.describe_eligibility_criteria(
         state.rules
     )
-    rows = plan.list_candidate_rows(file)
+    rows = schedule.list_candidate_rows(file)
     several = desk.build_action(
         _("批量登记提名"),
         forms.NominationsForm,
@@ -78,7 +78,7 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
         then=desk.url("keep"),
         offered=wanted and not state.recommending and any(not (one.checked or one.withdrawn) for one in rows),
         note=_("审查通过即为正式候选人，本人会收到通知。审查人公开。")
-        + wording.describe_eligibility_criteria(state.rules),
+        + rules_text.describe_eligibility_criteria(state.rules),
         icon="shield-check",
     )
     nominate = desk.build_action(
@@ -91,7 +91,7 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
     )
     listing = Listing(
         title=gettext_lazy("候选人"),
-        subtitle=plan.describe_election_seats(state),
+        subtitle=schedule.describe_election_seats(state),
         parent=desk.parent,
         rows=rows,
         columns=[
@@ -118,7 +118,7 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
         empty=_("还没有人被提名。"),
     )
     context = desk.build_context("candidates") | {
-        "against": [*ballots.list_candidate_obstacles(state), *plan.list_ballot_name_obstacles(file)]
+        "against": [*ballots.list_candidate_obstacles(state), *schedule.list_ballot_name_obstacles(file)]
         if wanted
         else []
         if state.over
@@ -132,7 +132,7 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
 def manage_candidate(request: Request, number: str, order: int) -> HttpResponse:
     """Show one candidate's staff page, with the eligibility check, pledges and withdrawal."""
     file = get_election_file_or_404(number, request.viewer, "run")
-    one = next((one for one in plan.list_candidate_rows(file) if one.row.order == order), None)
+    one = next((one for one in schedule.list_candidate_rows(file) if one.row.order == order), None)
     if one is None:
         raise Http404
     desk, state = ElectionDesk(request, file), file.state
@@ -146,7 +146,7 @@ def manage_candidate(request: Request, number: str, order: int) -> HttpResponse:
             then=desk.url("candidates"),
             offered=live and not (state.running or one.checked or state.recommending),
             note=_("审查通过即为正式候选人，本人会收到通知。审查人公开。")
-            + wording.describe_eligibility_criteria(state.rules),
+            + rules_text.describe_eligibility_criteria(state.rules),
             button=_("资格审查通过"),
             icon="shield-check",
         ),

@@ -6,8 +6,8 @@ from functools import partial
 
 from django.utils.translation import pgettext_lazy
 
-from mulin.apps.election.queries.file import ElectionFile
-from mulin.apps.election.rules.preparing import NOTICES
+from mulin.apps.election.queries.election_file import ElectionFile
+from mulin.apps.election.rules.preparation import NOTICES
 from mulin.core.records.writing import EntryData
 from mulin.core.workbench import TimelineItem
 from mulin.core.workbench.register_history import build_register_timeline

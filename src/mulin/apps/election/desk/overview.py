@@ -12,20 +12,20 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.election.actions import opening
+from mulin.apps.election.actions import scheduling
 from mulin.apps.election.desk.history import list_election_history
 from mulin.apps.election.desk.record import serve_election_section
 from mulin.apps.election.desk.step_actions import ElectionDesk
-from mulin.apps.election.forms.opening import ElectionForm
+from mulin.apps.election.forms.scheduling import ElectionForm
 from mulin.apps.election.models import Election
 from mulin.apps.election.policies import ENDED_PHASES, RUN_PERMISSION, list_runnable_elections
-from mulin.apps.election.queries import count, plan
-from mulin.apps.election.queries.file import get_election_file_or_404, list_visible_elections
-from mulin.core.exports import NOBODY
+from mulin.apps.election.queries import count, schedule
+from mulin.apps.election.queries.election_file import get_election_file_or_404, list_visible_elections
+from mulin.core.exports.disclosure import NOBODY
 from mulin.core.groups.models import Group, GroupKind
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.queries import list_permitted_communities
 from mulin.core.records import calendar
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
     ActionSubject,
@@ -138,7 +138,7 @@ def start_election(request: Request) -> HttpResponse:
     )
 
     def open_election(form: ElectionForm) -> str:
-        made = opening.open_election(by=by, now=timezone.now(), **form.cleaned_data)
+        made = scheduling.open_election(by=by, now=timezone.now(), **form.cleaned_data)
         return reverse("election:keep", args=[made.thread.number])
 
     action = Action(
@@ -157,10 +157,10 @@ def manage_election(request: Request, number: str) -> HttpResponse:
 
     def build_context(_seats: object) -> dict[str, Any]:
         return {
-            "dates": plan.list_election_dates(file.state),
-            "unhung": plan.list_overdue_notices(file.state, timezone.localdate()),
+            "dates": schedule.list_election_dates(file.state),
+            "unhung": schedule.list_overdue_notices(file.state, timezone.localdate()),
             "reports": count.list_vote_reports(file)[-1:],
-            "elected": plan.list_elected_by_post(file),
+            "elected": schedule.list_elected_by_post(file),
             "rulings": count.describe_result_rulings(file),
             "history": list_election_history(file),
         }

@@ -10,20 +10,20 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.election.actions import boxes, counting, opening, results
-from mulin.apps.election.desk.contesting import build_contest_actions
+from mulin.apps.election.actions import ballot_boxes, counting, results, scheduling
 from mulin.apps.election.desk.next_step import find_election_next_step
+from mulin.apps.election.desk.result_objections import build_contest_actions
 from mulin.apps.election.desk.step_actions import ElectionDesk
-from mulin.apps.election.forms import day as day_forms
-from mulin.apps.election.forms import opening as forms
-from mulin.apps.election.forms.step import ReasonForm
+from mulin.apps.election.forms import election_day as election_day_forms
+from mulin.apps.election.forms import scheduling as forms
+from mulin.apps.election.forms.step_form import ReasonForm
 from mulin.apps.election.models import Seat
 from mulin.apps.election.policies import may_oversee_election
-from mulin.apps.election.queries import plan
+from mulin.apps.election.queries import schedule
 from mulin.apps.election.queries.count import list_result_objections
+from mulin.apps.election.queries.election_file import ElectionFile, get_election_file_or_404
 from mulin.apps.election.queries.eligibility import list_office_obstacles
-from mulin.apps.election.queries.file import ElectionFile, get_election_file_or_404
-from mulin.apps.election.rules import ballots, reasons, voting, wording
+from mulin.apps.election.rules import ballots, result_text, rules_text, voting
 from mulin.core.meetings.models import Meeting
 from mulin.core.workbench import Action, Link, Record, build_due_cell, serve_record
 
@@ -43,7 +43,7 @@ def list_ballot_lines(file: ElectionFile) -> list[tuple[str, int, list[str]]]:
         return []
     return [
         (
-            wording.get_post_title(state.rules, post.key),
+            rules_text.get_post_title(state.rules, post.key),
             post.seats,
             [file.get_candidate_name(key) for key in file.sort_by_stroke_order(post.names)],
         )
@@ -60,7 +60,7 @@ def _build_result_actions(desk: ElectionDesk, step: str) -> dict[str, Action]:
         "move": desk.build_action(
             _("变更时间地点"),
             forms.RescheduleElectionForm,
-            opening.reschedule_election,
+            scheduling.reschedule_election,
             offered=live and not (state.running and state.running.boxes),
             note=_("候选人会收到通知。已张贴的相关公告需要重新张贴。"),
             icon="calendar-days",
@@ -100,7 +100,7 @@ def _build_result_actions(desk: ElectionDesk, step: str) -> dict[str, Action]:
         "cancel": desk.build_action(
             _("取消这次选举"),
             ReasonForm,
-            opening.cancel_election,
+            scheduling.cancel_election,
             offered=live and not seated and not state.running,
             note=_("原因公开，候选人会收到通知。取消后不能恢复。"),
             icon="circle-x",
@@ -127,24 +127,24 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
     return {
         "box": build(
             _("新增投票站或流动票箱"),
-            day_forms.BoxForm,
-            boxes.add_ballot_box,
+            election_day_forms.BoxForm,
+            ballot_boxes.add_ballot_box,
             offered=arranging,
             note=_("投票站会印在投票公告上。"),
             icon="plus",
         ),
         "remove": build(
             _("撤销票箱"),
-            day_forms.BoxChoiceForm,
-            boxes.remove_ballot_box,
+            election_day_forms.BoxChoiceForm,
+            ballot_boxes.remove_ballot_box,
             offered=arranging and bool(state.boxes),
             note=_("安排在这个流动票箱的选民改到投票站投票，并会收到通知。"),
             icon="minus",
         ),
         "print": build(
             _("确定推荐票") if state.recommending else _("确定选票"),
-            day_forms.PrintBallotsForm,
-            boxes.record_ballots_printed,
+            election_day_forms.PrintBallotsForm,
+            ballot_boxes.record_ballots_printed,
             offered=step == "ballots" and not all(state.boxes.values()),
             note=_("推荐票上印已经报名的人，另有空行，可以写别人。确定后即可打印。")
             if state.recommending
@@ -154,16 +154,16 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
         ),
         "custody": build(
             _("登记封箱或交接"),
-            day_forms.CustodyForm,
-            boxes.record_box_custody,
+            election_day_forms.CustodyForm,
+            ballot_boxes.record_box_custody,
             offered=stations and collecting and not all_open,
             note=_("封条号记入公开台账，开箱时须一致。"),
             icon="lock",
         ),
         "papers": build(
             _("登记推荐票张数") if state.recommending else _("登记开箱票数"),
-            day_forms.BallotFiguresForm,
-            boxes.record_box_opened,
+            election_day_forms.BallotFiguresForm,
+            ballot_boxes.record_box_opened,
             then=after_counting_papers,
             offered=vote is not None,
             note=_("发出、写坏和剩余的张数之和须等于印数。登记有误可以重新登记。"),
@@ -171,8 +171,8 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
         ),
         "begin": build(
             _("确认票数"),
-            day_forms.BeginCountForm,
-            boxes.begin_ballot_count,
+            election_day_forms.BeginCountForm,
+            ballot_boxes.begin_ballot_count,
             then=after_counting_papers,
             offered=collecting and all_open,
             note=_("确认后开始计票。收回的票多于发出的，或参加人数不足的，本次投票无效。"),
@@ -181,7 +181,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
         ),
         "table": build(
             _("设置计票桌"),
-            day_forms.CountingTableForm,
+            election_day_forms.CountingTableForm,
             counting.create_counting_table,
             then=tables,
             offered=vote is not None,
@@ -190,7 +190,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
         ),
         "relief": build(
             _("更换计票人员"),
-            day_forms.ReplaceTableMemberForm,
+            election_day_forms.ReplaceTableMemberForm,
             counting.replace_table_member,
             about=seats,
             then=tables,
@@ -201,7 +201,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
         "void": build(
             _("宣布这次推荐作废") if state.recommending else _("宣布这次投票作废"),
             ReasonForm,
-            boxes.void_running_vote,
+            ballot_boxes.void_running_vote,
             offered=vote is not None
             and (not vote.recounts or may_oversee_election(desk.request.viewer, desk.file.row)),
             note=_("原因公开，候选人会收到通知。作废后须重新印票、重新投票，不能撤回。"),
@@ -210,7 +210,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
     }
 
 
-def _list_obstacles(file: ElectionFile, ahead: plan.ElectionPlan) -> list[str]:
+def _list_obstacles(file: ElectionFile, ahead: schedule.ElectionPlan) -> list[str]:
     state, vote, found = file.state, file.state.running, list(ahead.against)
     if vote is None:
         due = not state.over and (not state.open_seats or state.may_leave_vacant)
@@ -218,7 +218,7 @@ def _list_obstacles(file: ElectionFile, ahead: plan.ElectionPlan) -> list[str]:
     all_open = vote.phase == "voting" and vote.boxes.keys() == state.boxes.keys()
     if all_open and (judged := voting.compute_turnout_and_faults(state, vote, *file.headcount)).faults:
         found.append(
-            reasons.describe_void_vote(state, judged) + _("清点有误，请重新登记开箱票数；无误，请按“确认票数”。")
+            result_text.describe_void_vote(state, judged) + _("清点有误，请重新登记开箱票数；无误，请按“确认票数”。")
         )
     if file.row.meeting and file.row.meeting.state == Meeting.State.NOTICED:
         found.append(_("代表会议还没有宣布开会：请进会场，签完到按“宣布开会”。"))
@@ -229,7 +229,7 @@ def serve_election_section(
     desk: ElectionDesk, section: str, template: str, context: Callable[[list[Seat]], dict[str, Any]]
 ) -> HttpResponse:
     """Serve one section of an election's staff page, or any of the election's actions."""
-    file, ahead, seats = desk.file, plan.build_election_plan(desk.file), list_counting_seats(desk.file)
+    file, ahead, seats = desk.file, schedule.build_election_plan(desk.file), list_counting_seats(desk.file)
     next_step, group = find_election_next_step(desk, ahead.step, section), _("查看")
 
     contest_actions = build_contest_actions(desk)
@@ -240,7 +240,7 @@ def serve_election_section(
             "plan": ahead,
             "next_step": next_step,
             "against": _list_obstacles(file, ahead),
-            "seats_to_fill": plan.describe_election_seats(file.state),
+            "seats_to_fill": schedule.describe_election_seats(file.state),
             "lines": list_ballot_lines(file),
             "due": build_due_cell(file.state.due_on, timezone.localdate()),
             "remedies": [(name, one.label) for name, one in contest_actions.items() if one.offered],

@@ -12,11 +12,11 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.election.actions import opening
-from mulin.apps.election.forms.opening import NoticeForm
-from mulin.apps.election.forms.step import StepForm
-from mulin.apps.election.queries.file import ElectionFile
-from mulin.core.pages import Request
+from mulin.apps.election.actions import scheduling
+from mulin.apps.election.forms.scheduling import NoticeForm
+from mulin.apps.election.forms.step_form import StepForm
+from mulin.apps.election.queries.election_file import ElectionFile
+from mulin.core.web.pages import Request
 from mulin.core.workbench import Action, Link
 
 MAX_WARNINGS_SHOWN = 12
@@ -63,7 +63,7 @@ class ElectionDesk:
         return self.build_action(
             _("登记公告张贴"),
             NoticeForm,
-            opening.post_election_notices,
+            scheduling.post_election_notices,
             about=self.request.GET.get("kind"),
             offered=not self.file.state.over,
             note=_("张贴日期和地点公开。名单的申诉期从张贴那天算起。"),

@@ -18,14 +18,14 @@ from mulin.apps.election.desk.step_actions import ElectionDesk
 from mulin.apps.election.forms import people as forms
 from mulin.apps.election.models import Objection, Voter
 from mulin.apps.election.policies import RUN_PERMISSION
-from mulin.apps.election.queries import register
-from mulin.apps.election.queries.file import ElectionFile, get_election_file_or_404
+from mulin.apps.election.queries import voter_register
+from mulin.apps.election.queries.election_file import ElectionFile, get_election_file_or_404
 from mulin.apps.election.rules import ballots
 from mulin.core import gate
-from mulin.core.exports import Disclosure, iter_column_uuids
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.people.calling import build_call_cell
-from mulin.core.places.normal import collapse_whitespace
+from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
+from mulin.core.people.call_button import build_call_cell
+from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
     ActionSubject,
@@ -230,7 +230,7 @@ def register_voters_by_place(request: Request, number: str) -> HttpResponse:
     file = get_election_file_or_404(number, request.viewer, "run")
     desk, parts = (
         ElectionDesk(request, file),
-        [(file.row.place, file.row.place.title), *register.list_community_subplaces(file)],
+        [(file.row.place, file.row.place.title), *voter_register.list_community_subplaces(file)],
     )
     place, title = next((pair for pair in parts if pair[0].path == request.GET.get("place")), (None, ""))
     parent = Link(_("选民名单"), desk.url("register"))
@@ -244,7 +244,7 @@ def register_voters_by_place(request: Request, number: str) -> HttpResponse:
             note=_("只登记表示参加选举的人。名单公布后再有改动，须重新张贴。"),
             intro="election/many_intro.html",
         )
-        context = desk.build_context("register") | {"most": register.MOST_AT_ONCE}
+        context = desk.build_context("register") | {"most": voter_register.MOST_AT_ONCE}
         subject = ActionSubject(
             title=_("按楼栋批量登记"),
             url=desk.url("many"),
@@ -253,7 +253,7 @@ def register_voters_by_place(request: Request, number: str) -> HttpResponse:
             context=lambda: context,
         )
         return serve_action(request, subject, action, "voters")
-    counts = register.count_unregistered(file, request.viewer)
+    counts = voter_register.count_unregistered(file, request.viewer)
     listing = Listing(
         title=_("按楼栋批量登记"),
         subtitle=str(file.row),
@@ -328,7 +328,7 @@ def manage_voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
             | {
                 "voter": row,
                 "way": _describe_voting_method(row),
-                "station": register.StationAssigner(file).find_voter_box(row.holder or row),
+                "station": voter_register.StationAssigner(file).find_voter_box(row.holder or row),
                 "held": row.held.all(),
             }
         ),

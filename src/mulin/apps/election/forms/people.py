@@ -12,11 +12,11 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.election.actions.candidates import MAX_PLEDGES, Nominee, list_proposers
 from mulin.apps.election.actions.voters import GROUNDS
-from mulin.apps.election.forms.step import PERSON_HELP_TEXT, StepForm, build_multiline_field, build_yes_no_field
-from mulin.apps.election.queries import plan, register
-from mulin.apps.election.rules import preparing, wording
-from mulin.core.fields import DayField, WholeNumberField
-from mulin.core.language import format_short_date
+from mulin.apps.election.forms.step_form import PERSON_HELP_TEXT, StepForm, build_multiline_field, build_yes_no_field
+from mulin.apps.election.queries import schedule, voter_register
+from mulin.apps.election.rules import preparation, rules_text
+from mulin.core.forms.fields import DayField, WholeNumberField
+from mulin.core.i18n.language import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 
@@ -62,7 +62,7 @@ class VotersForm(GroundForm):
     def prepare(self) -> None:
         """Offer the place's residents who are not yet on the voter register."""
         super().prepare()
-        self.rows = register.list_unregistered_residents(self.file, self.about, self.viewer) if self.about else []
+        self.rows = voter_register.list_unregistered_residents(self.file, self.about, self.viewer) if self.about else []
         self.set_choices("chosen", [(str(one.uuid), f"{one.name} · {one.place.title}") for one in self.rows])
 
     def arguments(self) -> dict[str, Any]:
@@ -190,7 +190,7 @@ class NominationForm(_CandidateForm):
         """Offer this election's posts and kinds of proposer."""
         super().prepare()
         rules = self.file.state.rules
-        self.set_choices("posts", [(post, wording.get_post_title(rules, post)) for post in self.file.state.seats])
+        self.set_choices("posts", [(post, rules_text.get_post_title(rules, post)) for post in self.file.state.seats])
         self.set_choices("proposer", [(one.value, one.label) for one in list_proposers(rules)])
         if rules.recommends:
             del self.fields["checker"], self.fields["proposers"]
@@ -215,7 +215,7 @@ class NominationsForm(StepForm):
         unfilled = {post: seats - len(state.seated[post]) for post, seats in state.seats.items()}
         self.lines = {f"{post}{n}": post for post, seats in unfilled.items() if seats for n in range(1, seats + 3)}
         for name, post in self.lines.items():
-            label = f"{wording.get_post_title(state.rules, post)} {name.removeprefix(post)}"
+            label = f"{rules_text.get_post_title(state.rules, post)} {name.removeprefix(post)}"
             self.fields[name] = forms.CharField(label=label, max_length=120, required=False)
             self.fields[f"{name}_woman"] = forms.ChoiceField(
                 label=f"{label} {gettext('性别')}", choices=sexes, required=False
@@ -255,8 +255,8 @@ class ApprovalForm(StepForm):
     def prepare(self) -> None:
         """Offer the unchecked nominees, the most recommended first."""
         state = self.file.state
-        rows = [one for one in plan.list_candidate_rows(self.file) if not (one.checked or one.withdrawn)]
-        votes = {one.row.order: preparing.count_recommendations(state, str(one.row.order))[0] for one in rows}
+        rows = [one for one in schedule.list_candidate_rows(self.file) if not (one.checked or one.withdrawn)]
+        votes = {one.row.order: preparation.count_recommendations(state, str(one.row.order))[0] for one in rows}
         said = gettext("%(name)s · %(posts)s · %(n)s 票") if state.rules.recommends else "%(name)s · %(posts)s"
         self.set_choices(
             "orders",
@@ -329,7 +329,9 @@ class EligibilityCheckForm(CandidateStepForm):
 
     def prepare(self) -> None:
         """Offer the other candidates as close relatives, for a write-in only."""
-        others = [one.row for one in plan.list_candidate_rows(self.file) if one.row != self.about and not one.withdrawn]
+        others = [
+            one.row for one in schedule.list_candidate_rows(self.file) if one.row != self.about and not one.withdrawn
+        ]
         self.set_choices("kin", [(one.order, str(one)) for one in others if not self.about.stands])
 
 

@@ -11,13 +11,13 @@ from itertools import groupby
 from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 
-from mulin.apps.election.paper.frame import ElectionLetterhead, format_long_date
-from mulin.apps.election.queries import count, plan, register
-from mulin.apps.election.queries.file import ElectionFile
-from mulin.apps.election.rules import reasons, wording
-from mulin.apps.election.rules.preparing import NOTICES
-from mulin.apps.election.rules.usual import ElectionRules
-from mulin.core.language import is_english_active
+from mulin.apps.election.paper.page_layout import ElectionLetterhead, format_long_date
+from mulin.apps.election.queries import count, schedule, voter_register
+from mulin.apps.election.queries.election_file import ElectionFile
+from mulin.apps.election.rules import result_text, rules_text
+from mulin.apps.election.rules.defaults import ElectionRules
+from mulin.apps.election.rules.preparation import NOTICES
+from mulin.core.i18n.language import is_english_active
 from mulin.core.meetings.models import Capacity
 from mulin.core.places.models import Kind
 from mulin.core.refusals import require
@@ -42,19 +42,19 @@ NAMES_PER_LINE = 6  # names in a line of the voters' list
 
 def _build_election_facts_block(frame: ElectionLetterhead) -> Facts:
     state = frame.file.state
-    who = wording.get_rule_figure(state.rules, "code").words
+    who = rules_text.get_rule_figure(state.rules, "code").words
     return Facts(
         [
             (_("时间"), frame.when),
             (_("地点"), state.room),
-            (_("名额"), plan.describe_election_seats(state)),
+            (_("名额"), schedule.describe_election_seats(state)),
             (_("谁来选"), who),
         ]
     )
 
 
 def _build_rules_block(frame: ElectionLetterhead, *names: str) -> Points:
-    found = [one for one in wording.list_rule_figures(frame.file.state.rules) if one.name in names]
+    found = [one for one in rules_text.list_rule_figures(frame.file.state.rules) if one.name in names]
     return Points([Point(_("%(title)s：%(words)s") % vars(one), one.ground) for one in found])
 
 
@@ -62,7 +62,7 @@ def build_election_day_notice(frame: ElectionLetterhead) -> list[Poster]:
     """Build the notice of the election day and the deadlines that precede it."""
     dates = Table(
         [Column(_("最迟"), 2), Column(_("什么事"), 3)],
-        [[format_long_date(one.day), one.title] for one in plan.list_election_dates(frame.file.state)],
+        [[format_long_date(one.day), one.title] for one in schedule.list_election_dates(frame.file.state)],
     )
     return [
         frame.build_poster(
@@ -72,7 +72,7 @@ def build_election_day_notice(frame: ElectionLetterhead) -> list[Poster]:
     ]
 
 
-def _summarize_candidate_platform(one: plan.CandidateRow) -> str:
+def _summarize_candidate_platform(one: schedule.CandidateRow) -> str:
     """Return the beginning of a candidate's statement followed by all the pledges."""
     said = [Truncator(one.row.speech).chars(200)]
     for row in one.pledges:
@@ -84,7 +84,7 @@ def _summarize_candidate_platform(one: plan.CandidateRow) -> str:
 
 def build_candidates_notice(frame: ElectionLetterhead) -> list[Poster]:
     """Build the notice of the candidates with proposers and pledges; all names head the first page."""
-    standing = [one for one in plan.list_candidate_rows(frame.file) if not one.withdrawn]
+    standing = [one for one in schedule.list_candidate_rows(frame.file) if not one.withdrawn]
     names, rows = defaultdict(list), []
     for one in standing:
         names[one.posts].append(str(one.row))
@@ -113,7 +113,7 @@ def build_voting_notice(frame: ElectionLetterhead) -> list[Poster]:
         Paragraph(describe_ballot_marking() + _("会场有秘密写票处。看不清、写不了的，可以请信得过的人帮忙。")),
         _build_rules_block(frame, "turnout", "majority", "void"),
         Heading(_("这样计票，能证明什么")),
-        Points([Point(one) for one in reasons.describe_count_guarantees()]),
+        Points([Point(one) for one in result_text.describe_count_guarantees()]),
     ]
     return [frame.build_poster(NOTICES["voting"], blocks, paper="A3")]
 
@@ -172,7 +172,7 @@ def _build_vote_report_blocks(report: count.VoteReport, rules: ElectionRules) ->
     if report.posts:
         yield _build_votes_table(report)
     if report.sums and any(post.void > report.sums.void for post in report.posts):
-        yield Paragraph(wording.format_rule_citation(rules, "void"))
+        yield Paragraph(rules_text.format_rule_citation(rules, "void"))
     if report.notes:
         yield _join_into_paragraph(report.notes)
 
@@ -181,14 +181,14 @@ def build_election_result_notice(frame: ElectionLetterhead) -> list[Poster]:
     """Build the result notice: the winners, and every vote with its figures and rules."""
     file, state = frame.file, frame.file.state
     blocks: list[Block] = []
-    if won := plan.list_elected_by_post(file):
+    if won := schedule.list_elected_by_post(file):
         heading = _("当选的人")
         term = _("任期 %(n)s 年。") % {"n": state.rules.term_years}
         vacant = _("还有 %(n)s 个名额没有选出。") % {"n": state.open_seats} if state.open_seats else ""
         names = "\n".join(_("%(title)s：%(words)s") % {"title": post, "words": who} for post, who in won)
         blocks.append(Framed(f"{heading}\n{names}", term + vacant, "good"))
     blocks.append(
-        Paragraph(f"{frame.when} · {state.room} · {state.rules.name} · {plan.describe_election_seats(state)}")
+        Paragraph(f"{frame.when} · {state.room} · {state.rules.name} · {schedule.describe_election_seats(state)}")
     )
     reports = count.list_reports_valid_first(file)
     blocks += (
@@ -196,12 +196,12 @@ def build_election_result_notice(frame: ElectionLetterhead) -> list[Poster]:
         if reports
         else [Paragraph(_("还没有选举结果。"))]
     )
-    gone = [f"{one.row} {one.withdrawn}" for one in plan.list_candidate_rows(file) if one.withdrawn]
+    gone = [f"{one.row} {one.withdrawn}" for one in schedule.list_candidate_rows(file) if one.withdrawn]
     blocks += [Paragraph(_("退出的：%(who)s") % {"who": _("；").join(gone)})] if gone else []
     closing = [_("批准：%(body)s。") % {"body": state.approved_by}] if state.approved_by else []
     blocks += [
         Paragraph(one)
-        for one in (*closing, *count.describe_result_rulings(file), wording.describe_how_to_object(state.rules))
+        for one in (*closing, *count.describe_result_rulings(file), rules_text.describe_how_to_object(state.rules))
     ]
     blocks.append(Signing([_("监票人"), _("主持人")]))
     dated = replace(frame, day=state.begun_on or frame.day)  # a later copy bears the day on which it hung
@@ -210,9 +210,9 @@ def build_election_result_notice(frame: ElectionLetterhead) -> list[Poster]:
 
 def _list_voters_with_buildings(file: ElectionFile) -> list[tuple[str, str]]:
     """Return each voter's building or hamlet and name; door numbers are kept off the posted list."""
-    titles = {place.pk: title for place, title in register.list_community_subplaces(file)}
+    titles = {place.pk: title for place, title in voter_register.list_community_subplaces(file)}
     found = []
-    for voter in register.list_voters_by_door(file):
+    for voter in voter_register.list_voters_by_door(file):
         place = voter.person.place if voter.person else None
         if place and place.kind == Kind.DOOR:
             place = place.parent
@@ -245,16 +245,16 @@ def build_posted_voter_list(frame: ElectionLetterhead) -> list[ListSheet]:
         last = file.state.objections_until or frame.day + timedelta(days=rules.objection_days)
         intro.append(
             _("对名单有意见，请在 %(day)s以前（含当天）向选举委员会申诉。") % {"day": format_long_date(last)}
-            + wording.format_rule_citation(rules, "ruling_days")
+            + rules_text.format_rule_citation(rules, "ruling_days")
         )
     return [frame.build_list_sheet(NOTICES["list"], columns, rows, intro, row_mm=6, number_head=_("行"))]
 
 
 def build_proxy_list(frame: ElectionLetterhead) -> list[ListSheet]:
     """Build the posted list of proxies and their holders."""
-    rows = [[one.name, one.holder.name] for one in register.list_voters_by_door(frame.file) if one.holder]
+    rows = [[one.name, one.holder.name] for one in voter_register.list_voters_by_door(frame.file) if one.holder]
     intro = [
-        _("共 %(n)s 位委托。") % {"n": len(rows)} + wording.format_rule_citation(frame.file.state.rules, "proxies")
+        _("共 %(n)s 位委托。") % {"n": len(rows)} + rules_text.format_rule_citation(frame.file.state.rules, "proxies")
     ]
     return [
         frame.build_list_sheet(
@@ -290,12 +290,12 @@ def build_blank_election_forms(frame: ElectionLetterhead) -> list[Record]:
         frame.build_record_sheet(_("对名单的申诉"), [blanks(_("姓名"), _("门牌"), _("电话")), words, signed]),
         frame.build_record_sheet(
             _("联名提名表"),
-            [blanks(_("候选人"), _("职务")), Paragraph(wording.format_rule_citation(rules, "proposers")), names],
+            [blanks(_("候选人"), _("职务")), Paragraph(rules_text.format_rule_citation(rules, "proposers")), names],
         ),
     ]
     if rules.proxies:
         said = Paragraph(
-            _("选举期间我外出，委托下面这位选民代我投票。") + wording.format_rule_citation(rules, "proxies")
+            _("选举期间我外出，委托下面这位选民代我投票。") + rules_text.format_rule_citation(rules, "proxies")
         )
         who = blanks(_("委托人"), _("门牌"), _("受托人"), _("门牌"))
         made.append(

@@ -10,11 +10,11 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.election.actions.counting import compute_seat_code
 from mulin.apps.election.models import Box, Seat, Voter
-from mulin.apps.election.paper.frame import ElectionLetterhead
 from mulin.apps.election.paper.notices import describe_ballot_marking
-from mulin.apps.election.queries import register
-from mulin.apps.election.queries.file import ElectionFile
-from mulin.apps.election.rules import reasons, wording
+from mulin.apps.election.paper.page_layout import ElectionLetterhead
+from mulin.apps.election.queries import voter_register
+from mulin.apps.election.queries.election_file import ElectionFile
+from mulin.apps.election.rules import result_text, rules_text
 from mulin.apps.election.rules.voting import get_running_vote
 from mulin.core.refusals import require
 from mulin.engines.typeset import (
@@ -42,7 +42,7 @@ def build_election_ballots(frame: ElectionLetterhead, first: int) -> list[Electi
     heading = _("%(post)s（推荐 %(n)s 名）") if vote.recommending else _("%(post)s（选 %(n)s 名）")
     contests = [
         Contest(
-            heading % {"post": wording.get_post_title(file.state.rules, post.key), "n": post.seats},
+            heading % {"post": rules_text.get_post_title(file.state.rules, post.key), "n": post.seats},
             [(file.candidates[key].name, file.candidates[key].note) for key in post.names],
             post.seats,
         )
@@ -54,7 +54,7 @@ def build_election_ballots(frame: ElectionLetterhead, first: int) -> list[Electi
         ElectionBallot(
             election=str(file.row),
             title=title,
-            vote=reasons.format_vote_title(file.state, vote),
+            vote=result_text.format_vote_title(file.state, vote),
             contests=contests,
             rule=(recommend if vote.recommending else _("候选人按姓氏笔画排列。") + describe_ballot_marking())
             + _("不要签名。"),
@@ -70,7 +70,7 @@ def build_election_ballots(frame: ElectionLetterhead, first: int) -> list[Electi
 
 def build_voter_signature_sheets(frame: ElectionLetterhead) -> list[ListSheet]:
     """Build each box's sheet on which voters sign for ballots; a proxy is listed right below its holder."""
-    stations, voters = register.StationAssigner(frame.file), register.list_voters_by_door(frame.file)
+    stations, voters = voter_register.StationAssigner(frame.file), voter_register.list_voters_by_door(frame.file)
     givers: dict[int | None, list[Voter]] = defaultdict(list)
     for one in voters:
         givers[one.holder_id].append(one)
@@ -122,12 +122,12 @@ def build_table_tally_sheets(frame: ElectionLetterhead) -> list[Record]:
     vote = get_running_vote(file.state, "voting", "counting")
     rows, numbers = [], {line: n for n, line in enumerate(vote.ballot.lines, 1)}
     for post in vote.posts:
-        title = wording.get_post_title(file.state.rules, post.key)
+        title = rules_text.get_post_title(file.state.rules, post.key)
         for key in post.names:
             struck = _("已退出") if key in vote.ballot.struck else ""
             rows.append([title, f"{numbers[post.key, key]}　{file.get_candidate_name(key)}", struck, "", ""])
         rows += [[title, "", "", "", ""]] * (post.seats + 2 if vote.recommending else 1)
-    offices = [wording.get_post_title(file.state.rules, post.key) for post in vote.posts]
+    offices = [rules_text.get_post_title(file.state.rules, post.key) for post in vote.posts]
     spoiled = [
         (_("只有%(post)s这一栏无效的张数") % {"post": one}, "") for one in offices if len(offices) > 1 and vote.on_paper
     ]
@@ -144,7 +144,7 @@ def build_table_tally_sheets(frame: ElectionLetterhead) -> list[Record]:
         Facts([(_("这一桌一共多少张"), ""), (_("整张无效"), ""), *spoiled]),
         Signing([str(one) for one in Seat.Role.labels]),
     ]
-    title, name = _("%(vote)s计票单 第 %(n)s 桌"), reasons.format_vote_title(file.state, vote)
+    title, name = _("%(vote)s计票单 第 %(n)s 桌"), result_text.format_vote_title(file.state, vote)
     return [frame.build_record_sheet(title % {"vote": name, "n": order}, blocks) for order in vote.tables or [1]]
 
 

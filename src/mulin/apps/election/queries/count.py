@@ -11,10 +11,10 @@ from django.db.models import Count, Max, Q, QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.apps.election.models import Objection, Sheet, Table
-from mulin.apps.election.queries.file import ElectionFile, compute_spelling_digest
-from mulin.apps.election.rules import marks, paper_sums, reasons, wording
+from mulin.apps.election.queries.election_file import ElectionFile, compute_spelling_digest
+from mulin.apps.election.rules import ballot_marks, paper_tallies, result_text, rules_text
 from mulin.apps.election.rules.state import BallotFigures, Pile, Vote
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.records.models import Attachment
 from mulin.engines import tally
 
@@ -32,14 +32,14 @@ def compute_vote_totals(file: ElectionFile, vote: Vote, tables: Iterable[int] | 
     # Equal readings have equal texts, so the database groups them and each is parsed only once.
     alike = list(rows.values_list("agreed", "table__order").annotate(times=Count("pk")).order_by())
     typed = (
-        repeat(marks.parse_ballot_reading(text, key_of), times)
+        repeat(ballot_marks.parse_ballot_reading(text, key_of), times)
         for text, table, times in alike
         if table not in vote.on_paper
     )
     total = tally.count(vote.ballot, file.state.rules.counting, chain.from_iterable(typed))
     handed_in = [
-        paper_sums.convert_paper_totals(
-            vote.ballot, paper_sums.parse_paper_totals(text), key_of, file.get_candidate_name
+        paper_tallies.convert_paper_totals(
+            vote.ballot, paper_tallies.parse_paper_totals(text), key_of, file.get_candidate_name
         )
         for text, table, _times in alike
         if table in vote.on_paper
@@ -51,13 +51,13 @@ def list_write_in_spellings(file: ElectionFile, vote: Vote) -> dict[str, str]:
     """Return the write-in names as typed, keyed by their normalised form without dots or spaces."""
     sheets = Sheet.objects.filter(table__election=file.row, table__vote=vote.number)
     # In a ballot's stored text, each write-in is on a line of its own.
-    rows = sheets.filter(Q(agreed__contains="\n") | Q(number=paper_sums.TOTALS_SHEET_NUMBER)).exclude(agreed="")
+    rows = sheets.filter(Q(agreed__contains="\n") | Q(number=paper_tallies.TOTALS_SHEET_NUMBER)).exclude(agreed="")
     names: list[str] = []
     for number, text in rows.order_by("pk").values_list("number", "agreed"):
-        if number == paper_sums.TOTALS_SHEET_NUMBER:
-            names += chain.from_iterable(paper_sums.parse_paper_totals(text).written.values())
+        if number == paper_tallies.TOTALS_SHEET_NUMBER:
+            names += chain.from_iterable(paper_tallies.parse_paper_totals(text).written.values())
         else:
-            names += [name for _post, name in marks.parse_ballot_reading(text).written]
+            names += [name for _post, name in ballot_marks.parse_ballot_reading(text).written]
     return {build_name_key(name): name for name in names}
 
 
@@ -72,7 +72,7 @@ def _describe_spelling_merges(file: ElectionFile, vote: Vote) -> list[str]:
 
 def list_disputed_ballots(**where: object) -> QuerySet[Sheet]:
     """Return the ballots that the two typists entered differently and the scrutineer has not ruled on."""
-    rows = Sheet.objects.filter(BOTH_TYPED, agreed="", **where).exclude(number=paper_sums.TOTALS_SHEET_NUMBER)
+    rows = Sheet.objects.filter(BOTH_TYPED, agreed="", **where).exclude(number=paper_tallies.TOTALS_SHEET_NUMBER)
     return rows.order_by("table__order", "number")
 
 
@@ -111,17 +111,20 @@ def _adjust_for_paper_table(vote: Vote, one: TableProgress) -> TableProgress:
 def list_reading_differences(file: ElectionFile, vote: Vote, sheet: Sheet) -> list[tuple[str, str, str]]:
     """Return the lines on which a ballot's two readings differ, each with what both typists entered."""
     found = tally.differences(
-        vote.ballot, marks.parse_ballot_reading(sheet.first), marks.parse_ballot_reading(sheet.second)
+        vote.ballot, ballot_marks.parse_ballot_reading(sheet.first), ballot_marks.parse_ballot_reading(sheet.second)
     )
     rules, printed, rows = file.state.rules, set(vote.ballot.lines), []
     for one in found:
         if one.post:
             name = file.get_candidate_name(one.name) if (one.post, one.name) in printed else one.name
-            words = (str(marks.MARKS[one.first]), str(marks.MARKS[one.second]))
-            rows.append((f"{wording.get_post_title(rules, one.post)} {name}", *words))
+            words = (str(ballot_marks.MARKS[one.first]), str(ballot_marks.MARKS[one.second]))
+            rows.append((f"{rules_text.get_post_title(rules, one.post)} {name}", *words))
         else:
-            said = [str(marks.WHOLE[marks.VOID if mark == tally.FOR else ""]) for mark in (one.first, one.second)]
-            rows.append((str(marks.PAPER), said[0], said[1]))
+            said = [
+                str(ballot_marks.WHOLE[ballot_marks.VOID if mark == tally.FOR else ""])
+                for mark in (one.first, one.second)
+            ]
+            rows.append((str(ballot_marks.PAPER), said[0], said[1]))
     return rows
 
 
@@ -188,7 +191,7 @@ class VoteReport:
     @property
     def method(self) -> str:
         """Describe the counting method."""
-        return reasons.describe_counting_method(self.vote) if self.sums else ""
+        return result_text.describe_counting_method(self.vote) if self.sums else ""
 
     @property
     def piles(self) -> list[tuple[Pile, list[tuple[str, tally.Line]]]]:
@@ -214,7 +217,7 @@ def build_post_results(file: ElectionFile, vote: Vote, total: tally.Sums) -> lis
         for line in (one for one in total.lines if one.post == post.key):
             one = outcomes.get((line.post, line.name))
             piles = [_get_pile_line(pile.sums, line) for pile in vote.piles]
-            said = reasons.describe_candidate_outcome(file.state, one, file.get_candidate_name) if one else ""
+            said = result_text.describe_candidate_outcome(file.state, one, file.get_candidate_name) if one else ""
             elected, struck = bool(one and one.elected and not vote.set_aside), line.name in vote.ballot.struck
             if said and vote.set_aside:
                 said = _("原结果：%(outcome)s") % {"outcome": said}
@@ -224,7 +227,9 @@ def build_post_results(file: ElectionFile, vote: Vote, total: tally.Sums) -> lis
         if vote.piles:
             rows.sort(key=lambda row: (not row.elected, -row.line.yes))
         found.append(
-            PostResult(wording.get_post_title(file.state.rules, post.key), post.seats, total.void_posts[post.key], rows)
+            PostResult(
+                rules_text.get_post_title(file.state.rules, post.key), post.seats, total.void_posts[post.key], rows
+            )
         )
     return found
 
@@ -240,23 +245,23 @@ def list_vote_reports(file: ElectionFile) -> list[VoteReport]:
             found.append(
                 VoteReport(
                     vote,
-                    reasons.format_vote_title(state, vote),
+                    result_text.format_vote_title(state, vote),
                     None,
-                    [reasons.describe_void_vote(state, vote)],
+                    [result_text.describe_void_vote(state, vote)],
                     [],
                     boxes,
                 )
             )
         elif vote.ended_at:
             notes = [
-                *(() if vote.set_aside else reasons.describe_valid_vote(state, vote)),
+                *(() if vote.set_aside else result_text.describe_valid_vote(state, vote)),
                 *_describe_spelling_merges(file, vote),
             ]
-            aside = reasons.describe_result_set_aside(state, vote.set_aside) if vote.set_aside else ""
+            aside = result_text.describe_result_set_aside(state, vote.set_aside) if vote.set_aside else ""
             found.append(
                 VoteReport(
                     vote,
-                    reasons.format_vote_title(state, vote),
+                    result_text.format_vote_title(state, vote),
                     vote.sums,
                     notes,
                     build_post_results(file, vote, vote.sums),
@@ -280,7 +285,7 @@ def list_result_objections(file: ElectionFile) -> QuerySet[Objection]:
 
 def describe_result_rulings(file: ElectionFile) -> list[str]:
     """Return the public sentence on each objection to an election's result."""
-    return [reasons.describe_objection_ruling(file.state, one) for one in file.state.result_objections.values()]
+    return [result_text.describe_objection_ruling(file.state, one) for one in file.state.result_objections.values()]
 
 
 def list_sheet_photos(file: ElectionFile) -> dict[int, list[tuple[int, Attachment]]]:

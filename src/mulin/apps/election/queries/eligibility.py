@@ -10,7 +10,7 @@ from django.db.models import Q
 from django.utils.translation import gettext as _
 
 from mulin.apps.election.models import Candidate
-from mulin.apps.election.queries.file import ElectionFile
+from mulin.apps.election.queries.election_file import ElectionFile
 from mulin.core.groups.eligibility import are_living_together, describe_ineligibility
 
 

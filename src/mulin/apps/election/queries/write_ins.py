@@ -7,9 +7,9 @@ from dataclasses import dataclass
 
 from django.db.models import Q
 
-from mulin.apps.election.queries.file import WRITE_IN_PREFIX, ElectionFile
+from mulin.apps.election.queries.election_file import WRITE_IN_PREFIX, ElectionFile
 from mulin.core.people.models import Person
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.engines import tally
 from mulin.engines.text.initials import names_sound_alike
 

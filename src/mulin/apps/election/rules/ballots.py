@@ -7,9 +7,9 @@ from datetime import timedelta
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.election.rules import wording
+from mulin.apps.election.rules import rules_text
 from mulin.apps.election.rules.state import ElectionState, Vote
-from mulin.core.language import format_short_date
+from mulin.core.i18n.language import format_short_date
 from mulin.engines import tally
 
 
@@ -78,7 +78,7 @@ def describe_candidate_shortages(state: ElectionState, ballot: tally.Ballot) -> 
         least, have = post.seats + (rules.margin == "each"), len(standing.intersection(post.names))
         if post.seats and have < least:
             said = _("%(post)s的候选人至少要 %(least)s 位，现在有 %(have)s 位。")
-            yield said % {"post": wording.get_post_title(rules, post.key), "least": least, "have": have}
+            yield said % {"post": rules_text.get_post_title(rules, post.key), "least": least, "have": have}
     if ballot.vote == 1 and rules.woman == "reserved" and not standing & state.women:
         yield _("成员里应当有妇女，候选人里还没有。")
 
@@ -110,10 +110,10 @@ def list_voter_list_obstacles(state: ElectionState, listed: int) -> Iterator[str
         yield _("会议的名单上还没有居民代表。") if rules.by_meeting else _("还没有登记选民。")
     elif hung is None:
         if rules.list_days:
-            yield _("名单还没有公布。") + wording.format_rule_citation(rules, "list_days")
+            yield _("名单还没有公布。") + rules_text.format_rule_citation(rules, "list_days")
     elif (first := hung + timedelta(days=rules.list_days)) > state.day:
         said = _("名单公布得晚了，最早 %(day)s 可以选，请改日子。") % {"day": format_short_date(first)}
-        yield said + wording.format_rule_citation(rules, "list_days") + _("贴的日子记错了，请照实再记一次。")
+        yield said + rules_text.format_rule_citation(rules, "list_days") + _("贴的日子记错了，请照实再记一次。")
     elif "list" in state.stale or listed != state.listed:
         yield _("名单公布以后改过，请重新贴出来。")
     if waiting := sum(one.upheld is None for one in state.list_objections.values()):

@@ -8,27 +8,27 @@ from functools import reduce
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.election.rules import contesting, preparing, voting
+from mulin.apps.election.rules import preparation, result_objections, voting
 from mulin.apps.election.rules.state import ElectionState, Fact
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import require
 
 ELECTION_OVER_MESSAGE = _("这次选举已经结束了。")
 STEPS: dict[str, Callable[[ElectionState, Fact, datetime], ElectionState]] = {
-    "election_moved": preparing.apply_election_rescheduled,
-    "election_cancelled": preparing.apply_election_cancelled,
-    "notice_hung": preparing.apply_election_notice_posted,
-    "voters_changed": preparing.apply_voters_changed,
-    "proxy_changed": preparing.apply_proxy_changed,
-    "list_objected": preparing.apply_list_objected,
-    "list_ruled": preparing.apply_list_ruled,
-    "candidate_nominated": preparing.apply_candidate_nominated,
-    "candidate_described": preparing.apply_candidate_profile_changed,
-    "candidate_checked": preparing.apply_candidate_checked,
-    "candidate_check_lapsed": preparing.apply_candidate_check_lapsed,
-    "candidate_withdrew": preparing.apply_candidate_withdrawn,
-    "box_added": preparing.apply_box_added,
-    "box_removed": preparing.apply_box_removed,
+    "election_moved": preparation.apply_election_rescheduled,
+    "election_cancelled": preparation.apply_election_cancelled,
+    "notice_hung": preparation.apply_election_notice_posted,
+    "voters_changed": preparation.apply_voters_changed,
+    "proxy_changed": preparation.apply_proxy_changed,
+    "list_objected": preparation.apply_list_objected,
+    "list_ruled": preparation.apply_list_ruled,
+    "candidate_nominated": preparation.apply_candidate_nominated,
+    "candidate_described": preparation.apply_candidate_profile_changed,
+    "candidate_checked": preparation.apply_candidate_checked,
+    "candidate_check_lapsed": preparation.apply_candidate_check_lapsed,
+    "candidate_withdrew": preparation.apply_candidate_withdrawn,
+    "box_added": preparation.apply_box_added,
+    "box_removed": preparation.apply_box_removed,
     "ballots_printed": voting.apply_ballots_printed,
     "box_handed": voting.apply_box_custody_changed,
     "box_opened": voting.apply_box_opened,
@@ -40,12 +40,12 @@ STEPS: dict[str, Callable[[ElectionState, Fact, datetime], ElectionState]] = {
     "table_closed": voting.apply_table_closed,
     "table_reopened": voting.apply_table_reopened,
     "result_announced": voting.apply_result_announced,
-    "offices_begun": preparing.apply_offices_begun,
-    "work_handed_over": preparing.apply_work_handed_over,
-    "result_objected": contesting.apply_result_objected,
-    "result_ruled": contesting.apply_result_ruled,
-    "recount_ordered": contesting.apply_recount_ordered,
-    "election_annulled": contesting.apply_election_annulled,
+    "offices_begun": preparation.apply_offices_begun,
+    "work_handed_over": preparation.apply_work_handed_over,
+    "result_objected": result_objections.apply_result_objected,
+    "result_ruled": result_objections.apply_result_ruled,
+    "recount_ordered": result_objections.apply_recount_ordered,
+    "election_annulled": result_objections.apply_election_annulled,
 }
 POST_ELECTION_EVENT_TYPES = frozenset(
     {"work_handed_over", "result_objected", "result_ruled", "recount_ordered", "election_annulled"}
@@ -62,4 +62,4 @@ def apply_election_entry(state: ElectionState, line: EntryData) -> ElectionState
 
 def compute_election_state(lines: Sequence[EntryData]) -> ElectionState:
     """Compute an election's state from all its entries."""
-    return reduce(apply_election_entry, lines[1:], preparing.build_initial_election_state(lines[0].payload))
+    return reduce(apply_election_entry, lines[1:], preparation.build_initial_election_state(lines[0].payload))

@@ -8,7 +8,7 @@ from datetime import date, datetime, timedelta
 from functools import cached_property
 from typing import Any
 
-from mulin.apps.election.rules.usual import ElectionRules
+from mulin.apps.election.rules.defaults import ElectionRules
 from mulin.core.records.days import to_local_date
 from mulin.engines import tally
 

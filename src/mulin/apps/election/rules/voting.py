@@ -8,7 +8,7 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.election.rules import ballots, wording
+from mulin.apps.election.rules import ballots, rules_text
 from mulin.apps.election.rules.state import BallotFigures, CandidateState, ClosedTable, ElectionState, Fact, Pile, Vote
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require
@@ -66,7 +66,7 @@ def apply_box_custody_changed(state: ElectionState, fact: Fact, _at: datetime) -
     if state.boxes[box] and fact["keepers"] < state.rules.mobile_keepers:
         raise Refusal(
             _("只写了 %(n)s 位。") % {"n": fact["keepers"]}
-            + wording.format_rule_citation(state.rules, "mobile_keepers")
+            + rules_text.format_rule_citation(state.rules, "mobile_keepers")
         )
     return _replace_last_vote(
         state, vote, seals={**vote.seals, box: fact["seal"]}, custody=(*vote.custody, fact["digest"])

@@ -21,19 +21,20 @@ from django.views.decorators.cache import never_cache
 
 from mulin import canon
 from mulin.apps.election.actions import counting
-from mulin.apps.election.forms.day import BallotEntryForm, BallotNumberForm, SeatCodeForm
+from mulin.apps.election.forms.election_day import BallotEntryForm, BallotNumberForm, SeatCodeForm
 from mulin.apps.election.models import Seat
 from mulin.apps.election.queries import count
-from mulin.apps.election.queries.file import ElectionFile, load_election_file
-from mulin.apps.election.rules import marks, reasons
+from mulin.apps.election.queries.election_file import ElectionFile, load_election_file
+from mulin.apps.election.rules import ballot_marks, result_text
 from mulin.apps.election.rules.state import Vote
-from mulin.apps.election.views.paper_sums import serve_paper_totals_form
-from mulin.core import offline, typed
-from mulin.core.access import limits, tokens
-from mulin.core.pages import Request, declare_page_access
+from mulin.apps.election.views.paper_tallies import serve_paper_totals_form
+from mulin.core import parsing
+from mulin.core.access import rate_limits, tokens
 from mulin.core.records.fragment_cache import get_cached_fragment
 from mulin.core.refusals import Refusal, require
-from mulin.core.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
+from mulin.core.web import offline
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
 
 SEATS, TYPED = "election.seats", "election.typed"  # in the session: open seats, and the typist's seat at each table
 DEVICE = "election.device"
@@ -68,9 +69,9 @@ def _find_seat_vote(seat: Seat, file: ElectionFile) -> Vote | None:
 
 
 def _open_seat_with_code(request: Request, code: str) -> Seat:
-    bucket = f"seat:{limits.get_client_ip(request)}"
+    bucket = f"seat:{rate_limits.get_client_ip(request)}"
     require(
-        limits.consume_attempt(bucket, limit=TRIES, window=WINDOW, now=timezone.now()),
+        rate_limits.consume_attempt(bucket, limit=TRIES, window=WINDOW, now=timezone.now()),
         _("试的次数太多了，请过十分钟再试。"),
     )
     rows = Seat.objects.filter(
@@ -80,7 +81,7 @@ def _open_seat_with_code(request: Request, code: str) -> Seat:
     if seat is None:
         raise Refusal(_("没有这个口令，或者已经换掉了。请照纸上的再对一遍。"))
     # Only wrong codes count against the rate limit.
-    limits.refund_attempt(bucket)
+    rate_limits.refund_attempt(bucket)
     require(_find_seat_vote(seat, load_election_file(seat.table.election)), _("这次计票已经结束了。"))
     # The two readings must be independent, so one device may not serve both typists of a table.
     roles = request.session.get(TYPED, {})
@@ -116,7 +117,7 @@ def _find_device_seat(request: Request, uuid: UUID) -> Seat | None:
 
 def _parse_ballot_number(text: str) -> int:
     try:
-        return min(max(typed.parse_int(text), 0), 1_000_000)
+        return min(max(parsing.parse_int(text), 0), 1_000_000)
     except Refusal:
         return 0
 
@@ -149,7 +150,7 @@ def _handle_scrutineer_button(request: Request, seat: Seat, what: str) -> None:
     with refusal_as_message(request):
         if what in counting.TYPISTS and (sheet := count.list_disputed_ballots(table=seat.table, number=number).first()):
             counting.rule_on_ballot(
-                seat=seat, number=number, reading=marks.parse_ballot_reading(getattr(sheet, what)), now=now
+                seat=seat, number=number, reading=ballot_marks.parse_ballot_reading(getattr(sheet, what)), now=now
             )
         elif what == "strike":
             counting.delete_last_typed_ballot(seat=seat, number=number, now=now)
@@ -234,8 +235,8 @@ def _serve_ballot_form(request: Request, row: Seat, file: ElectionFile, vote: Vo
         "ballot": ballot,
         "number": number,
         "asked": asked,
-        "title": reasons.format_vote_title(file.state, vote),
-        "marks": marks,
+        "title": result_text.format_vote_title(file.state, vote),
+        "marks": ballot_marks,
     }
     context["tabs"] = ""  # a phone needs the room for the ballot
     return render(request, "election/seat.html", context, status=get_form_status_code(request))

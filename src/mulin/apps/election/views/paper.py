@@ -13,17 +13,17 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.election.paper import notices, voting
-from mulin.apps.election.paper.frame import ElectionLetterhead
+from mulin.apps.election.paper.page_layout import ElectionLetterhead
 from mulin.apps.election.policies import RUN_PERMISSION
-from mulin.apps.election.queries.file import ElectionFile, get_election_file_or_404
-from mulin.core.exports import NOBODY, Disclosure, iter_column_uuids
+from mulin.apps.election.queries.election_file import ElectionFile, get_election_file_or_404
+from mulin.core.exports.disclosure import NOBODY, Disclosure, iter_column_uuids
+from mulin.core.exports.pdf_response import render_pdf_response, typeset_with_local_theme
 from mulin.core.meetings.models import Capacity
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.pdf_response import render_pdf_response, typeset_with_local_theme
 from mulin.core.records.queries import find_latest_sealed_day
-from mulin.core.submit import refusal_as_message
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import refusal_as_message
 from mulin.engines import typeset
-from mulin.engines.typeset.press import DocumentKind
+from mulin.engines.typeset.rendering import DocumentKind
 
 PrintoutBuilders = dict[str, tuple[DocumentKind, Callable[[ElectionLetterhead], Sequence[typeset.Piece]]]]
 PUBLIC: PrintoutBuilders = {

@@ -14,30 +14,30 @@ from django.utils import timezone
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
-from mulin.apps.election.actions import contesting, voters
-from mulin.apps.election.forms.contesting import OwnResultObjectionForm
+from mulin.apps.election.actions import result_objections, voters
 from mulin.apps.election.forms.people import OwnObjectionForm
+from mulin.apps.election.forms.result_objections import OwnResultObjectionForm
 from mulin.apps.election.models import Election
 from mulin.apps.election.policies import RUN_PERMISSION
-from mulin.apps.election.queries import count, plan, register
-from mulin.apps.election.queries.file import (
+from mulin.apps.election.queries import count, schedule, voter_register
+from mulin.apps.election.queries.election_file import (
     ELECTION_RELATIONS,
     get_election_file_or_404,
     list_visible_elections,
     load_election_file,
 )
-from mulin.apps.election.rules import reasons, wording
+from mulin.apps.election.rules import result_text, rules_text
+from mulin.apps.election.rules.defaults import TITLES
 from mulin.apps.election.rules.state import Vote
-from mulin.apps.election.rules.usual import TITLES
 from mulin.apps.election.views.counting import has_counting_seat
 from mulin.core import gate
-from mulin.core.meetings.views.asked import PAGE_SIZE
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.meetings.views.page_context import PAGE_SIZE
 from mulin.core.people.models import Person
-from mulin.core.places.normal import collapse_whitespace
+from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.records.fragment_cache import get_cached_fragment
 from mulin.core.records.models import Attachment
-from mulin.core.submit import get_form_status_code, refusal_as_form_error
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 
 NAMES_PER_PAGE = 100
 
@@ -57,16 +57,16 @@ def _render_election_body(row: Election, *, runs: bool) -> SafeString:
         photos = {one.sha256: one for one in rows}
     context = {
         "file": file,
-        "seats": plan.describe_election_seats(state),
-        "dates": plan.list_election_dates(state),
+        "seats": schedule.describe_election_seats(state),
+        "dates": schedule.list_election_dates(state),
         "photos": [(one, photos[one.photo]) for one in state.notices if one.photo in photos],
-        "standing": plan.list_candidate_rows(file),
-        "elected": plan.list_elected_by_post(file),
+        "standing": schedule.list_candidate_rows(file),
+        "elected": schedule.list_elected_by_post(file),
         "reports": count.list_reports_valid_first(file),
-        "figures": list(wording.list_rule_figures(state.rules)),
+        "figures": list(rules_text.list_rule_figures(state.rules)),
         "rulings": count.describe_result_rulings(file),
-        "objecting": wording.describe_how_to_object(state.rules) if state.counted and not state.cancelled else "",
-        "honest": reasons.describe_count_guarantees(),
+        "objecting": rules_text.describe_how_to_object(state.rules) if state.counted and not state.cancelled else "",
+        "honest": result_text.describe_count_guarantees(),
         "runs": runs,
     }
     return render_to_string("election/election_whole.html", context)
@@ -130,7 +130,7 @@ def show_count_projection(request: Request, number: str) -> HttpResponse:
     state, vote = file.state, file.state.running
     context: dict[str, object] = {"file": file, "vote": vote, "tabs": ""}
     if vote is None:
-        context |= {"reports": count.list_vote_reports(file)[-1:], "elected": plan.list_elected_by_post(file)}
+        context |= {"reports": count.list_vote_reports(file)[-1:], "elected": schedule.list_elected_by_post(file)}
     else:
         inside = (
             by.can(RUN_PERMISSION, file.row.place.path) and gate.has_permission(by, "run", file.row)
@@ -138,7 +138,7 @@ def show_count_projection(request: Request, number: str) -> HttpResponse:
         tables = count.list_table_progress(file, vote)
         total = count.compute_vote_totals(file, vote, None if inside else [])
         context |= {
-            "title": reasons.format_vote_title(state, vote),
+            "title": result_text.format_vote_title(state, vote),
             "inside": inside,
             "tables": tables,
             "counted": sum(one.settled for one in tables),
@@ -163,7 +163,7 @@ def show_my_voter_status(request: Request, number: str) -> HttpResponse:
     contests = request.POST.get("do") == "contest"
     form = OwnObjectionForm(request.POST if request.method == "POST" and not contests else None, file=file, viewer=by)
     contest = OwnResultObjectionForm(request.POST if contests else None, file=file, viewer=by, auto_id="contest-%s")
-    sent, send = (contest, contesting.object_to_result) if contests else (form, voters.object_to_voter_list)
+    sent, send = (contest, result_objections.object_to_result) if contests else (form, voters.object_to_voter_list)
     if sent.is_valid():
         with refusal_as_form_error(sent):
             send(number=number, person=person, by=by, now=timezone.now(), **sent.cleaned_data)
@@ -171,20 +171,22 @@ def show_my_voter_status(request: Request, number: str) -> HttpResponse:
             return redirect(request.get_full_path())
     line = file.row.voters.select_related("person", "holder").filter(person=person).first() if person else None
     names = (
-        Paginator(register.list_visible_voters(file, by, words), NAMES_PER_PAGE)
+        Paginator(voter_register.list_visible_voters(file, by, words), NAMES_PER_PAGE)
         if line and file.row.listed_on
         else None
     )
     last = state.objections_until
     may_object = person and last and timezone.localdate() <= last and not state.over
-    may_contest = person and state.counted and not state.cancelled and contesting.may_object_to_result(file.row, person)
+    may_contest = (
+        person and state.counted and not state.cancelled and result_objections.may_object_to_result(file.row, person)
+    )
     context = {
         "file": file,
         "contest": contest if may_contest or contests else None,
         "form": form if may_object or form.is_bound else None,
         "person": person,
         "line": line,
-        "box": register.StationAssigner(file).find_voter_box(line) if line and not line.holder else None,
+        "box": voter_register.StationAssigner(file).find_voter_box(line) if line and not line.holder else None,
         "page": names.get_page(request.GET.get("page")) if names else None,
         "words": words,
         "objections": file.row.objections.filter(person=person).select_related("text", "ruling")

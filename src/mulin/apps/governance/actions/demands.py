@@ -9,7 +9,7 @@ from datetime import datetime
 from django.utils.translation import gettext as _
 
 from mulin.apps.governance import queries, rules
-from mulin.apps.governance.actions.registering import (
+from mulin.apps.governance.actions.numbered_records import (
     lock_governance_record,
     open_governance_thread,
     save_governance_record,
@@ -19,11 +19,11 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings import audience
-from mulin.core.meetings.actions.calling import LONGEST_TITLE, clean_required_line
 from mulin.core.meetings.actions.eligibility import require_eligible_voter
+from mulin.core.meetings.actions.scheduling import LONGEST_TITLE, clean_required_line
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.rules.statutory import ADULT
-from mulin.core.notifications import direct
+from mulin.core.notifications import direct_recipients
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
@@ -128,7 +128,8 @@ def list_demand_signer_recipients(topics: audience.AgendaTopics) -> Iterator[aud
     """Yield the signers of the demands on a meeting's agenda, who are notified of its date and result."""
     for demand in Demand.objects.filter(thread__number__in=topics.numbers):
         yield from (
-            audience.Recipient(direct.build_person_addressee(one)) for one in queries.list_demand_signers(demand)
+            audience.Recipient(direct_recipients.build_person_addressee(one))
+            for one in queries.list_demand_signers(demand)
         )
 
 
@@ -173,5 +174,5 @@ def _recount_and_record(writer: RegisterWriter, demand: Demand, verb: str) -> No
 
 def _notify_about_demand(demand: Demand, people: Iterable[Person], news: str, now: datetime) -> None:
     text = f"提议开会商量“{audience.shorten_title(demand.topic)}”：{news}"
-    recipients = [audience.Recipient(direct.build_person_addressee(one)) for one in people]
+    recipients = [audience.Recipient(direct_recipients.build_person_addressee(one)) for one in people]
     audience.notify_recipients(recipients, about=demand.thread.number, text=text, now=now)

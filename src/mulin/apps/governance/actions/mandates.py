@@ -9,14 +9,14 @@ from datetime import date, datetime
 from django.utils.translation import gettext as _
 
 from mulin.apps.governance import rules
-from mulin.apps.governance.actions import registering
+from mulin.apps.governance.actions import numbered_records
 from mulin.apps.governance.models import Mandate
-from mulin.core import typed
+from mulin.core import parsing
 from mulin.core.events import ResolutionRevoked
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.meetings import queries
 from mulin.core.meetings.actions import conditions
-from mulin.core.meetings.actions.calling import clean_required_line
+from mulin.core.meetings.actions.scheduling import clean_required_line
 from mulin.core.meetings.actions.transition import meeting_transaction
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.rules.powers import list_delegable_subjects
@@ -34,7 +34,7 @@ _NUMBER = re.compile(r"[A-Za-z0-9]+-\d{4}-\d+-\w", re.ASCII)
 
 def _clean_mandate_source(text: str, place: Place, starts_on: date) -> str:
     """Validate a mandate's source: free text for a paper record, or a resolution of this community's assembly."""
-    written = _NUMBER.search(typed.normalize_input(text))
+    written = _NUMBER.search(parsing.normalize_input(text))
     if written is None:
         return clean_required_line(text, 120, _("请写授权记在哪里。"))
     number = parse_register_number(written[0])
@@ -73,9 +73,9 @@ def record_mandate(
     )
     with write_to_register(by=by, now=now) as writer:
         if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
-            return registering.lock_governance_record(Mandate, earlier)
-        mandate.thread = registering.open_governance_thread(writer, "mandate", "给代表会议的授权", place)
-        registering.save_governance_record(writer, mandate, "mandate_given", "open")
+            return numbered_records.lock_governance_record(Mandate, earlier)
+        mandate.thread = numbered_records.open_governance_thread(writer, "mandate", "给代表会议的授权", place)
+        numbered_records.save_governance_record(writer, mandate, "mandate_given", "open")
         _refresh_item_mandates(place, by, now)
         idempotency.store_form_token_result(key, mandate.thread.number)
     return mandate
@@ -84,11 +84,11 @@ def record_mandate(
 def end_mandate(*, number: str, reason: str, by: Viewer, now: datetime) -> None:
     """End a mandate, removing it from agenda items that are still undecided."""
     with write_to_register(by=by, now=now) as writer:
-        mandate = registering.lock_governance_record(Mandate, number)
+        mandate = numbered_records.lock_governance_record(Mandate, number)
         require_permission_at(by, "meeting.call", mandate.place.path)
         if not mandate.ended_why:
             mandate.ended_why = clean_required_line(reason, 200, _("请写原因。"))
-            registering.save_governance_record(writer, mandate, "mandate_ended", "closed")
+            numbered_records.save_governance_record(writer, mandate, "mandate_ended", "closed")
             _refresh_item_mandates(mandate.place, by, now)
 
 

@@ -14,18 +14,18 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.governance.actions import demands
-from mulin.apps.governance.desk.access import build_public_page_link
 from mulin.apps.governance.desk.communities import build_demand_status_cell, build_governance_record_page
+from mulin.apps.governance.desk.page_variants import build_public_page_link
 from mulin.apps.governance.forms import ReasonForm, ResidentLookupForm, SignatureSheetForm, SignForm
 from mulin.apps.governance.models import Demand
 from mulin.core import gate
 from mulin.core.access import person_lookup
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.eligibility import AgeUnclear
-from mulin.core.meetings.rules.pasting import extract_name_and_door
-from mulin.core.pages import Request
+from mulin.core.meetings.rules.pasted_lines import extract_name_and_door
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal, require
+from mulin.core.web.pages import Request
 from mulin.core.workbench import Action, Link, build_due_cell, serve_record
 
 ACTION_PERMISSIONS = {

@@ -9,15 +9,15 @@ from django.shortcuts import render
 from django.utils import timezone
 
 from mulin.apps.governance import queries
-from mulin.apps.governance.desk.access import wants_staff_page
 from mulin.apps.governance.desk.communities import serve_community_staff_page, serve_governance_staff_overview
+from mulin.apps.governance.desk.page_variants import wants_staff_page
 from mulin.apps.governance.models import Demand, Mandate, Review
 from mulin.core import gate
 from mulin.core.groups.models import Group, GroupKind
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_communities
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 
 
 def get_community_or_404(request: Request, code: str) -> Place:

@@ -13,7 +13,6 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.governance import paper, queries, rules
 from mulin.apps.governance.actions import demands
-from mulin.apps.governance.desk.access import wants_staff_page
 from mulin.apps.governance.desk.communities import build_community_subject
 from mulin.apps.governance.desk.demands import (
     build_own_signature_actions,
@@ -21,18 +20,19 @@ from mulin.apps.governance.desk.demands import (
     reveal_age_checkbox_on_doubt,
     serve_demand_staff_page,
 )
+from mulin.apps.governance.desk.page_variants import wants_staff_page
 from mulin.apps.governance.forms import DemandForm
 from mulin.apps.governance.models import Demand
 from mulin.apps.governance.views.communities import get_community_or_404
 from mulin.core import gate
 from mulin.core.access import person_lookup
-from mulin.core.exports import NOBODY
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.meetings.queries.procedures import get_procedure_in_force
-from mulin.core.meetings.rules.wording import list_procedure_figures
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.pdf_response import render_pdf_response
+from mulin.core.meetings.rules.procedure_text import list_procedure_figures
 from mulin.core.records.days import to_local_date
-from mulin.core.submit import get_form_status_code, refusal_as_form_error
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 from mulin.core.workbench import Action, serve_action
 
 

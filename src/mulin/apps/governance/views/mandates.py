@@ -12,17 +12,17 @@ from django.utils.translation import gettext as _
 from mulin.apps.governance import rules
 from mulin.apps.governance.actions import mandates
 from mulin.apps.governance.desk import communities
-from mulin.apps.governance.desk.access import build_public_page_link, wants_staff_page
+from mulin.apps.governance.desk.page_variants import build_public_page_link, wants_staff_page
 from mulin.apps.governance.forms import MandateForm, ReasonForm, SubjectForm
 from mulin.apps.governance.models import Mandate
 from mulin.apps.governance.views.communities import get_community_or_404
 from mulin.core import gate
 from mulin.core.meetings import queries
 from mulin.core.meetings.rules.powers import get_item_subject
-from mulin.core.meetings.views.asked import get_managed_meeting_or_404
+from mulin.core.meetings.views.page_context import get_managed_meeting_or_404
 from mulin.core.meetings.views.record import build_meeting_subject
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.permission import require_permission_at
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_action, serve_record
 
 

@@ -7,7 +7,7 @@ from datetime import datetime
 from django.db.models import Max
 from django.utils.translation import gettext as _
 
-from mulin.apps.nearby.actions.acts import map_transaction
+from mulin.apps.nearby.actions.map_thread import map_transaction
 from mulin.apps.nearby.models import Errand, Picture
 from mulin.core.gate import Viewer
 from mulin.core.places.actions import clean_place_name

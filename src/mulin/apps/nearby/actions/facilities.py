@@ -8,14 +8,14 @@ from datetime import date, datetime, timedelta
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.nearby.actions.acts import map_transaction
-from mulin.apps.nearby.rules.facts import build_facility_payload
+from mulin.apps.nearby.actions.map_thread import map_transaction
+from mulin.apps.nearby.rules.facility_payload import build_facility_payload
 from mulin.core.gate import Viewer
 from mulin.core.places.actions import clean_place_name, validate_coordinates
 from mulin.core.places.models import Facility, FormerHours, Need
 from mulin.core.places.opening_hours_parser import parse_opening_hours
+from mulin.core.places.optimistic_locking import compute_row_fingerprint
 from mulin.core.places.permission import require_permission_at
-from mulin.core.places.version import compute_row_fingerprint
 from mulin.core.records import idempotency
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Changed, Refusal

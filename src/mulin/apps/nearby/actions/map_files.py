@@ -14,18 +14,18 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.nearby.actions.acts import map_transaction
+from mulin.apps.nearby.actions.map_thread import map_transaction
 from mulin.apps.nearby.models import MapFile
-from mulin.apps.nearby.queries.clipping import add_box_margin, clip_map_to_area, measure_map_extent
+from mulin.apps.nearby.queries.map_clipping import add_box_margin, clip_map_to_area, measure_map_extent
 from mulin.apps.nearby.queries.map_features import extract_map_features
 from mulin.core import jobs, storage
 from mulin.core.gate import Viewer
 from mulin.core.jobs.kinds import Text
 from mulin.core.jobs.models import Job
 from mulin.core.jobs.work import JobRun
-from mulin.core.places import walking
+from mulin.core.places import walking_network
 from mulin.core.places.models import Place, Survey
-from mulin.core.places.normal import collapse_whitespace
+from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
 from mulin.core.records.attachments import BadFile
@@ -105,7 +105,7 @@ def adopt_map(*, row: MapFile, by: Viewer, now: datetime, based_on: int | None =
             return
         require(held.state == MapFile.READY, _("这份地图还没有读好，不能启用。"))
         require(based_on in {None, held.readings}, _("有人刚改了范围。请回去看过新的预览再启用。"))
-        ways = len(walking.deserialize_walking_network(bytes(held.data)).flags)
+        ways = len(walking_network.deserialize_walking_network(bytes(held.data)).flags)
         held.survey = Survey.objects.create(
             source=held.name, credit=held.credit, ways=ways, data=held.data, added_by=by.ref, added_at=now
         )
@@ -164,7 +164,7 @@ def _read_map_file(work: JobRun, row: MapFile, folder: Path) -> dict[str, Any]:
     names = json.dumps(inside, ensure_ascii=False)
     return {
         "state": MapFile.READY,
-        "data": walking.serialize_walking_network(raw),
+        "data": walking_network.serialize_walking_network(raw),
         "settlements": names,
         "features": features,
     }

@@ -10,7 +10,7 @@ from django.db import transaction
 from mulin.apps.nearby.actions.facilities import EDITABLE_FIELDS, MAP_EDIT_PERMISSION, FacilityDetails, update_facility
 from mulin.apps.nearby.rules.points import Point
 from mulin.core.gate import Viewer
-from mulin.core.places import walking
+from mulin.core.places import walking_network
 from mulin.core.places.actions import validate_coordinates
 from mulin.core.places.models import Facility, Kind, Place
 from mulin.core.places.permission import require_permission_at
@@ -23,7 +23,7 @@ def set_building_position(*, building: Place, point: Point | None, by: Viewer, n
     validate_coordinates(lat, lon)
     with transaction.atomic():
         Place.objects.filter(pk=building.pk, kind=Kind.BUILDING).update(lon_e7=lon, lat_e7=lat)
-        walking.invalidate_walking_map()
+        walking_network.invalidate_walking_map()
 
 
 def set_facility_position(*, facility: Facility, point: Point | None, by: Viewer, now: datetime) -> None:

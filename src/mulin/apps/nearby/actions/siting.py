@@ -13,8 +13,8 @@ from django.utils.translation import gettext_lazy
 
 from mulin import canon
 from mulin.apps.nearby.models import Study
-from mulin.apps.nearby.queries import people, proof, rooms, siting
-from mulin.apps.nearby.rules import rooms as rooms_rules
+from mulin.apps.nearby.queries import population, room_plans, siting, siting_proof
+from mulin.apps.nearby.rules import room_plans as room_plans_rules
 from mulin.apps.nearby.rules import siting as rules
 from mulin.core import jobs
 from mulin.core.gate import SYSTEM, Viewer
@@ -23,7 +23,7 @@ from mulin.core.jobs.models import Job
 from mulin.core.jobs.work import JobRun
 from mulin.core.places.models import Need, Place
 from mulin.core.places.permission import require_permission_at
-from mulin.core.places.walking import WalkingMap, build_in_force_filter, load_walking_map
+from mulin.core.places.walking_network import WalkingMap, build_in_force_filter, load_walking_map
 from mulin.core.records import idempotency
 from mulin.core.records.days import to_local_date
 from mulin.core.records.locking import lock_row_or_404
@@ -47,11 +47,11 @@ def request_siting_study(
 
 
 def request_room_plan(
-    *, asked: rooms_rules.RoomPlanQuestion, place: Place, by: Viewer, now: datetime, key: str = ""
+    *, asked: room_plans_rules.RoomPlanQuestion, place: Place, by: Viewer, now: datetime, key: str = ""
 ) -> Study:
     """Create a study of which rooms a community centre should have, and queue its computation."""
     require_permission_at(by, MAP_EDIT_PERMISSION, place.path)
-    rooms_rules.require_valid_room_question(asked)
+    room_plans_rules.require_valid_room_question(asked)
     return _create_study(
         rules.ROOMS, f"{place.name}的中心里放什么", asked.plain(), place=place, by=by, now=now, key=key
     )
@@ -103,8 +103,8 @@ def compute_study(*, number: str, now: datetime) -> Study:
     known = load_walking_map(now)
     if known is None:
         raise Refusal(_("还没有路网，算不了走多远。"))
-    answer, data, facts = _solve_study(study, known, people.count_residents_by_building(known, now))
-    code = proof.compute_proof_code(data)
+    answer, data, facts = _solve_study(study, known, population.count_residents_by_building(known, now))
+    code = siting_proof.compute_proof_code(data)
     with write_to_register(by=SYSTEM, now=now) as writer:
         study = _lock_study(number)
         if study.thread.state != rules.ASKED:
@@ -119,13 +119,13 @@ def _solve_study(study: Study, known: WalkingMap, behind: siting.Ints) -> tuple[
     """Return a study's result, the data that proves it, and the payload for its register entry."""
     asked = json.loads(study.asked)
     if study.thread.kind == rules.ROOMS:
-        answer, data = rooms.compute_room_plan(
-            known, behind, study.place_path, rooms_rules.parse_room_plan_question(asked)
+        answer, data = room_plans.compute_room_plan(
+            known, behind, study.place_path, room_plans_rules.parse_room_plan_question(asked)
         )
         return answer, data, {"area": answer["area"]}
     found = siting.compute_best_sites(known, behind, study.place_path, rules.parse_siting_question(asked))
     sites = [site["near"] for site in found.answer["sites"]]
-    return found.answer, proof.pack_siting_proof(found.task, found.plan), {"sites": sites}
+    return found.answer, siting_proof.pack_siting_proof(found.task, found.plan), {"sites": sites}
 
 
 def publish_study(*, number: str, by: Viewer, now: datetime) -> Study:

@@ -16,23 +16,23 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.nearby import map_svg
 from mulin.apps.nearby.actions import facilities
 from mulin.apps.nearby.actions.facilities import MAP_EDIT_PERMISSION, FacilityDetails
-from mulin.apps.nearby.desk.placing import MapPicker, build_map_picker, compute_map_centre
+from mulin.apps.nearby.desk.map_picker import MapPicker, build_map_picker, compute_map_centre
 from mulin.apps.nearby.forms.desk import FacilityForm
 from mulin.apps.nearby.models import Report
-from mulin.apps.nearby.rules.drawing import Frame
+from mulin.apps.nearby.rules.map_layout import Frame
 from mulin.apps.nearby.rules.points import parse_map_points
 from mulin.apps.nearby.table import build_facility_export_rows
-from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.exports.disclosure import NOBODY
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.models import Facility, Need, Place, StepFree
 from mulin.core.places.opening_hours import describe_opening_hours
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import get_community_title, list_permitted_communities
-from mulin.core.places.walking import WalkingMap, build_in_force_filter, has_walking_network, load_walking_map
+from mulin.core.places.walking_network import WalkingMap, build_in_force_filter, has_walking_network, load_walking_map
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
-from mulin.core.submit import INVALID_FORM_STATUS, refusal_as_form_error
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error
 from mulin.core.workbench import Cell, ChoiceFilter, Column, Export, Link, Listing, ListTab, SearchFilter, serve_list
 
 

@@ -13,7 +13,7 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.nearby.actions import errands, facilities, reports
+from mulin.apps.nearby.actions import errands, error_reports, facilities
 from mulin.apps.nearby.actions.facilities import MAP_EDIT_PERMISSION
 from mulin.apps.nearby.desk.facilities import (
     build_facility_map_picker,
@@ -25,18 +25,18 @@ from mulin.apps.nearby.desk.history import list_facility_history
 from mulin.apps.nearby.forms.desk import ErrandForm, FacilityForm, FacilityPhotoForm, ReportCheckForm
 from mulin.apps.nearby.rules.points import format_map_points
 from mulin.core import gate
-from mulin.core.notifications.setback_desk import (
+from mulin.core.notifications.arrangements_desk import (
     add_dependency_check,
     build_dependent_rows,
     warn_of_broken_arrangements,
 )
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Facility, Place
 from mulin.core.places.opening_hours import describe_opening_hours
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import get_community_path, get_community_title, list_permitted_communities
-from mulin.core.places.walking import load_walking_map
-from mulin.core.submit import INVALID_FORM_STATUS, refusal_as_form_error, update_form_version
+from mulin.core.places.walking_network import load_walking_map
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error, update_form_version
 from mulin.core.workbench import Action, Link, Record, serve_action, serve_record
 from mulin.core.workbench.action_pages import get_requested_action
 
@@ -78,7 +78,7 @@ def _build_facility_actions(request: Request, row: Facility) -> dict[str, Action
     actions = {
         "looked": Action(
             _("核实报错"),
-            lambda form: reports.record_facility_check(**form.cleaned_data, **how),
+            lambda form: error_reports.record_facility_check(**form.cleaned_data, **how),
             ReportCheckForm,
             offered=row.reports.filter(looked_at=None).exists(),
             note=_("核实结果记入公开台账，居民写的原话随即删除。情况属实的，请接着编辑或停用设施。"),

@@ -18,26 +18,26 @@ from django.utils.translation import gettext_lazy, ngettext, npgettext, pgettext
 from mulin.apps.nearby import map_svg
 from mulin.apps.nearby.desk.facilities import build_overview_link
 from mulin.apps.nearby.models import Report
-from mulin.apps.nearby.queries import circle, gates, people, quality
-from mulin.apps.nearby.queries.circle import WalkingTimes
+from mulin.apps.nearby.queries import map_quality, population, walking_times, wall_gates
 from mulin.apps.nearby.queries.gaps import (
     ServiceGap,
     compute_need_shortfalls,
     find_service_gaps,
     select_buildings_within,
 )
+from mulin.apps.nearby.queries.walking_times import WalkingTimes
 from mulin.apps.nearby.rules.paces import OLD, PACES
 from mulin.apps.nearby.table import build_gap_export_rows
-from mulin.apps.nearby.views.around import parse_walk_options
+from mulin.apps.nearby.views.within_reach import parse_walk_options
 from mulin.core import gate
-from mulin.core.bars import render_bar_list
-from mulin.core.exports import NOBODY
+from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Facility, Need, Place
 from mulin.core.places.queries import format_full_address, get_community_path, get_community_title
-from mulin.core.places.walking import WalkingMap, build_in_force_filter, load_walking_map
+from mulin.core.places.walking_network import WalkingMap, build_in_force_filter, load_walking_map
 from mulin.core.records.days import to_local_date
+from mulin.core.web.bar_charts import render_bar_list
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Cell,
     ChoiceFilter,
@@ -62,11 +62,14 @@ def list_editable_place_paths(viewer: Viewer) -> list[str]:
 
 def _find_walking_times(request: Request, now: datetime) -> WalkingTimes | None:
     known = load_walking_map(now)
-    return circle.compute_walking_times(known, parse_walk_options(request).pace) if known else None
+    return walking_times.compute_walking_times(known, parse_walk_options(request).pace) if known else None
 
 
-def _list_map_faults(known: WalkingMap, viewer: Viewer) -> list[quality.MapFault]:
-    return [*quality.list_disconnected_places(known, viewer), *quality.list_unapplied_corrections(known, viewer)]
+def _list_map_faults(known: WalkingMap, viewer: Viewer) -> list[map_quality.MapFault]:
+    return [
+        *map_quality.list_disconnected_places(known, viewer),
+        *map_quality.list_unapplied_corrections(known, viewer),
+    ]
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
@@ -78,7 +81,7 @@ def show_coverage_overview(request: Request) -> HttpResponse:
     want, found = (
         parse_walk_options(request),
         compute_need_shortfalls(
-            known, people.count_residents_by_building(known.ground, now), list_editable_place_paths(viewer)
+            known, population.count_residents_by_building(known.ground, now), list_editable_place_paths(viewer)
         )
         if known
         else [],
@@ -87,7 +90,9 @@ def show_coverage_overview(request: Request) -> HttpResponse:
         "uncounted": NO_POSITIONS_MESSAGE,
         "may_upload": viewer.can_somewhere("rules.set"),
         "mapped": known is not None,
-        "left_out": quality.list_unplaced_facilities(viewer, today).count() if known and known.ground.unplaced else 0,
+        "left_out": map_quality.list_unplaced_facilities(viewer, today).count()
+        if known and known.ground.unplaced
+        else 0,
         "want": want,
         "paces": PACES.items(),
         "bars": render_bar_list(
@@ -105,8 +110,8 @@ def show_coverage_overview(request: Request) -> HttpResponse:
         .filter(build_in_force_filter(today))
         .count(),
         "unconnected": len(_list_map_faults(known.ground, viewer)) if known else 0,
-        "nowhere": quality.list_unplaced_buildings(viewer).count(),
-        "to_ask": quality.list_facilities_to_check(viewer, today).count(),
+        "nowhere": map_quality.list_unplaced_buildings(viewer).count(),
+        "to_ask": map_quality.list_facilities_to_check(viewer, today).count(),
     }
     return render(request, "nearby/overview.html", context)
 
@@ -129,7 +134,7 @@ def list_service_gaps(request: Request, need: str) -> HttpResponse:
     if (known := _find_walking_times(request, now)) is None:
         return render(request, "nearby/no_ways.html")
     wanted = _get_need_or_404(known, need)
-    residents = people.count_residents_by_building(known.ground, now)
+    residents = population.count_residents_by_building(known.ground, now)
     found, counted = (
         find_service_gaps(known, residents, list_editable_place_paths(viewer), need),
         residents[select_buildings_within(known, list_editable_place_paths(viewer))].any(),
@@ -190,9 +195,9 @@ def show_service_gap(request: Request, need: str, uuid: UUID) -> HttpResponse:
     part = gate.get_visible_or_404(
         Place.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION, "path")), viewer, "read", uuid=uuid
     )
-    mine = people.count_residents_by_building(known.ground, now)
+    mine = population.count_residents_by_building(known.ground, now)
     found = next((one for one in find_service_gaps(known, mine, [part.path], need) if one.part == part.path), None)
-    through = gates.simulate_new_gate(known, mine, found, need) if found else None
+    through = wall_gates.simulate_new_gate(known, mine, found, need) if found else None
     names = Place.objects.filter(path__in=[known.ground.buildings[at] for at in found.buildings] if found else [])
     context = {
         "want": parse_walk_options(request),
@@ -243,8 +248,11 @@ def show_map_quality(request: Request) -> HttpResponse:
     viewer, known, today = request.viewer, load_walking_map(timezone.now()), to_local_date(timezone.now())
     if paged := next((name for name in ("ask", "nowhere") if name in request.GET), ""):  # an address of the old page
         return redirect(f"{request.path}?{urlencode({'view': paged, 'page': request.GET[paged]})}")
-    faults, unplaced = _list_map_faults(known, viewer) if known else [], quality.list_unplaced_facilities(viewer, today)
-    nowhere, to_ask = quality.list_unplaced_buildings(viewer), quality.list_facilities_to_check(viewer, today)
+    faults, unplaced = (
+        _list_map_faults(known, viewer) if known else [],
+        map_quality.list_unplaced_facilities(viewer, today),
+    )
+    nowhere, to_ask = map_quality.list_unplaced_buildings(viewer), map_quality.list_facilities_to_check(viewer, today)
     places = {row.path: row for row in Place.objects.filter(path__in=[fault.path for fault in faults if fault.path])}
 
     def name_place(place: Place) -> Cell:

@@ -8,9 +8,9 @@ from typing import Any
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, pgettext_lazy
 
-from mulin.apps.nearby.actions.acts import KIND
+from mulin.apps.nearby.actions.map_thread import KIND
 from mulin.apps.nearby.models import ReportedProblem
-from mulin.core.access import naming
+from mulin.core.access import actor_names
 from mulin.core.places.models import Facility
 from mulin.core.records.models import Entry
 from mulin.core.workbench import TimelineItem
@@ -41,7 +41,7 @@ def list_facility_history(facility: Facility) -> list[TimelineItem]:
     """Return a facility's timeline, newest first; an imported facility's begins with its source."""
     rows = Entry.objects.filter(thread__kind=KIND, verb__in=STEPS, payload__contains=str(facility.uuid))
     entries = list(rows.order_by("-seq")[:MAX_ENTRIES])
-    names, items = naming.get_public_actor_names(entry.actor for entry in entries), []
+    names, items = actor_names.get_public_actor_names(entry.actor for entry in entries), []
     for entry in entries:
         title, icon, fact = STEPS[entry.verb]
         text, tone = _describe_entry_detail(fact, json.loads(entry.payload)), "gold" if fact == "what" else ""

@@ -23,10 +23,10 @@ from mulin.apps.nearby.rules.points import parse_map_points
 from mulin.core import gate, storage
 from mulin.core.gate import Viewer
 from mulin.core.jobs.models import Job
-from mulin.core.pages import Request, allow_large_file, declare_page_access
 from mulin.core.places.coordinates import CoordinateSystem
 from mulin.core.places.models import Survey
 from mulin.core.places.queries import find_subdistrict
+from mulin.core.web.pages import Request, allow_large_file, declare_page_access
 from mulin.core.workbench import Action, Link, Record, serve_record
 
 MAX_LISTED_FILES = 20

@@ -19,27 +19,27 @@ from django.utils.translation import gettext_lazy, pgettext_lazy
 from mulin.apps.nearby.actions import siting
 from mulin.apps.nearby.actions.siting import JOB, MAP_EDIT_PERMISSION
 from mulin.apps.nearby.desk.facilities import build_overview_link, handle_map_click, list_need_choices
-from mulin.apps.nearby.desk.placing import MapPicker, build_map_picker, compute_map_centre
+from mulin.apps.nearby.desk.map_picker import MapPicker, build_map_picker, compute_map_centre
 from mulin.apps.nearby.forms.siting import AgendaForm, StudyConstraintForm, StudyForm
 from mulin.apps.nearby.models import Study
-from mulin.apps.nearby.queries.moving import evaluate_moved_site
+from mulin.apps.nearby.queries.site_moves import evaluate_moved_site
 from mulin.apps.nearby.queries.study import attach_study_titles, build_study_context
 from mulin.apps.nearby.queries.timetable import convert_figures_to_minutes
 from mulin.apps.nearby.rules import siting as rules
 from mulin.core import gate
-from mulin.core.exports import NOBODY
+from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.jobs.models import Job
 from mulin.core.meetings.actions import add_agenda_item
 from mulin.core.meetings.models import Meeting
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.address import LONGEST
 from mulin.core.places.models import Place
 from mulin.core.places.queries import geocode_address, list_permitted_places
-from mulin.core.places.walking import WalkingMap, load_walking_map
+from mulin.core.places.walking_network import WalkingMap, load_walking_map
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import catch_refusal
-from mulin.core.submit import INVALID_FORM_STATUS, refusal_as_form_error, refusal_as_message
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error, refusal_as_message
 from mulin.core.workbench import (
     Action,
     Cell,

@@ -9,9 +9,9 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.nearby.rules.points import parse_map_points
-from mulin.core import typed
-from mulin.core.fields import DayField, ParsedTextField, PhoneField, TokenForm, WholeNumberField
-from mulin.core.places.choosing import CommunityChoicesMixin
+from mulin.core import parsing
+from mulin.core.forms.fields import DayField, ParsedTextField, PhoneField, TokenForm, WholeNumberField
+from mulin.core.places.form_mixins import CommunityChoicesMixin
 from mulin.core.places.models import Place, StepFree
 from mulin.core.places.opening_hours import describe_opening_hours
 from mulin.core.places.opening_hours_parser import LONGEST, parse_opening_hours
@@ -42,7 +42,7 @@ class HoursField(ParsedTextField):
 
 def _tokenize_opening_hours(hours: str) -> list[str]:
     """Return the days and numbers in opening hours, ignoring punctuation and leading zeros."""
-    same = re.sub(r"(?<=\d) ?[至到]|每天", " ", typed.normalize_input(hours)).replace("到", "至")
+    same = re.sub(r"(?<=\d) ?[至到]|每天", " ", parsing.normalize_input(hours)).replace("到", "至")
     return [part.lstrip("0") for part in re.findall(r"\d+|[^\W\d]", same.lower())]
 
 

@@ -10,9 +10,9 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.nearby.actions.map_files import MEGABYTES, TOO_LARGE
 from mulin.apps.nearby.rules.points import format_map_points, parse_map_points
-from mulin.core.fields import TokenForm, WholeNumberField
+from mulin.core.forms.fields import TokenForm, WholeNumberField
+from mulin.core.parsing import normalize_input
 from mulin.core.places.coordinates import CoordinateSystem, convert_to_wgs84
-from mulin.core.typed import normalize_input
 
 
 class MapAreaForm(forms.Form):

@@ -10,9 +10,9 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.nearby.rules.paces import OLD, PACES
 from mulin.apps.nearby.rules.points import parse_map_points
-from mulin.apps.nearby.rules.rooms import LEAST_M2, MAY, MOST_M2, MOST_PEOPLE, ROOMS, WISHES, RoomPlanQuestion
+from mulin.apps.nearby.rules.room_plans import LEAST_M2, MAY, MOST_M2, MOST_PEOPLE, ROOMS, WISHES, RoomPlanQuestion
 from mulin.apps.nearby.rules.siting import AIMS, MAX_NEW_SITES, STEPS, TARGET_GROUPS, SitingQuestion
-from mulin.core.fields import TokenForm, WholeNumberField, refusal_as_validation_error
+from mulin.core.forms.fields import TokenForm, WholeNumberField, refusal_as_validation_error
 from mulin.core.meetings.models import Meeting
 from mulin.core.places.models import Place
 from mulin.core.records import numbering

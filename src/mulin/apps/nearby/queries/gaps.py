@@ -8,7 +8,7 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
-from mulin.apps.nearby.queries.circle import WalkingTimes
+from mulin.apps.nearby.queries.walking_times import WalkingTimes
 from mulin.apps.nearby.rules.ages import FIRST_OLD_AGE_GROUP, UNKNOWN_AGE_GROUP
 from mulin.apps.nearby.rules.paces import WALK_LIMIT_SECONDS, round_up_minutes
 from mulin.core.places.models import Need

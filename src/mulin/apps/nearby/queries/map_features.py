@@ -7,10 +7,10 @@ from pathlib import Path
 from typing import NamedTuple
 
 from mulin.apps.nearby.models import MapFile
-from mulin.apps.nearby.rules import tags
+from mulin.apps.nearby.rules import osm_tags
 from mulin.core.places import geometry
 from mulin.core.places.models import Survey
-from mulin.core.places.normal import collapse_whitespace
+from mulin.core.places.normalization import collapse_whitespace
 from mulin.engines import reach
 from mulin.engines.reach.osm import Box, Feature
 
@@ -65,19 +65,19 @@ def extract_map_features(path: Path, box: Box) -> str:
     """Return a map file's facilities and buildings within a box, as JSON for `MapFile.features`."""
     west, south, east, north = box
     facilities, houses, estates = [], [], list[tuple[Box, Feature]]()
-    for one in reach.read_features(path, (*tags.KEYS, "name", "name:zh", "addr:housename")):
+    for one in reach.read_features(path, (*osm_tags.KEYS, "name", "name:zh", "addr:housename")):
         if not (west <= one.lon7 <= east and south <= one.lat7 <= north):
             continue
-        if need := tags.get_need_from_tags(one.tags):
+        if need := osm_tags.get_need_from_tags(one.tags):
             facts = (
-                tags.get_hours_from_tags(one.tags)[:200],
+                osm_tags.get_hours_from_tags(one.tags)[:200],
                 one.tags.get("phone", "")[:40],
-                tags.get_step_free_from_tags(one.tags),
+                osm_tags.get_step_free_from_tags(one.tags),
             )
             facilities.append(
                 MapFacility(f"{one.kind}/{one.osm_id}", need, _get_feature_name(one), one.lon7, one.lat7, *facts)
             )
-        elif _get_feature_name(one) and tags.is_residential_building(one.tags):
+        elif _get_feature_name(one) and osm_tags.is_residential_building(one.tags):
             houses.append(one)
         elif one.tags.get("landuse") == "residential" and len(one.outline) > 3:
             xs, ys = zip(*one.outline, strict=True)

@@ -9,11 +9,11 @@ import numpy as np
 from django.utils.translation import gettext as _
 from numpy.typing import NDArray
 
-from mulin.apps.nearby.queries import circle
-from mulin.apps.nearby.queries.proof import SitingProblem
+from mulin.apps.nearby.queries import walking_times
+from mulin.apps.nearby.queries.siting_proof import SitingProblem
 from mulin.apps.nearby.rules.paces import WALK_LIMIT_SECONDS
 from mulin.apps.nearby.rules.siting import TARGET_GROUPS, SitingQuestion
-from mulin.core.places.walking import WalkingMap
+from mulin.core.places.walking_network import WalkingMap
 from mulin.core.refusals import require
 from mulin.engines import reach, siting
 
@@ -85,7 +85,7 @@ def compute_walking_seconds(ground: WalkingMap, cost: reach.Costs, there: reach.
     )
 
 
-def list_remaining_facilities(known: circle.WalkingTimes, asked: SitingQuestion) -> tuple[int, ...]:
+def list_remaining_facilities(known: walking_times.WalkingTimes, asked: SitingQuestion) -> tuple[int, ...]:
     """Return the indices of a need's existing facilities that the study does not remove."""
     there = known.numbers.get(asked.need, ())
     return tuple(number for number in there if str(known.ground.facilities[number].uuid) not in asked.gone)
@@ -93,7 +93,7 @@ def list_remaining_facilities(known: circle.WalkingTimes, asked: SitingQuestion)
 
 def compute_siting_baseline(ground: WalkingMap, people: Ints, place_path: str, asked: SitingQuestion) -> SitingBaseline:
     """Compute the walking times of a place's residents without any new facility."""
-    known = circle.compute_walking_times(ground, asked.pace)
+    known = walking_times.compute_walking_times(ground, asked.pace)
     cost, there, stays = known.reach.cost, known.numbers.get(asked.need, ()), list_remaining_facilities(known, asked)
     today, kept = (
         compute_walking_seconds(ground, cost, ground.places.take(np.array(those, np.int64))).min(

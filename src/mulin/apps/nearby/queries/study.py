@@ -11,13 +11,13 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.nearby import map_svg
 from mulin.apps.nearby.models import Study
-from mulin.apps.nearby.queries import circle, proof, rooms, timetable
+from mulin.apps.nearby.queries import room_plans, siting_proof, timetable, walking_times
 from mulin.apps.nearby.queries.siting import list_remaining_facilities
 from mulin.apps.nearby.queries.timetable import convert_figures_to_minutes
 from mulin.apps.nearby.rules import siting as rules
 from mulin.apps.nearby.rules.paces import PACES
 from mulin.core.places.models import Need, Place
-from mulin.core.places.walking import load_walking_map
+from mulin.core.places.walking_network import load_walking_map
 
 
 def attach_study_titles(rows: Iterable[Study]) -> list[tuple[Study, str]]:
@@ -36,8 +36,8 @@ def attach_study_titles(rows: Iterable[Study]) -> list[tuple[Study, str]]:
 def is_study_proof_valid(study: Study) -> bool:
     """Return whether a study's proof matches its check code and still verifies."""
     if study.thread.kind == rules.ROOMS:
-        return rooms.is_room_plan_valid(bytes(study.proof), study.code)
-    return proof.is_siting_proof_valid(bytes(study.proof), study.code)
+        return room_plans.is_room_plan_valid(bytes(study.proof), study.code)
+    return siting_proof.is_siting_proof_valid(bytes(study.proof), study.code)
 
 
 def _format_site_name(place: Place | None) -> str:
@@ -75,7 +75,7 @@ def build_study_context(study: Study, now: datetime, *, everybody: bool) -> dict
         one["instead"] = one["instead"] + 1
     least = rules.MIN_PEOPLE_TO_PUBLISH if everybody else 1
     known = load_walking_map(now)
-    walked = circle.compute_walking_times(known, asked.pace) if known else None
+    walked = walking_times.compute_walking_times(known, asked.pace) if known else None
     there = walked.numbers.get(asked.need, ()) if walked else ()
     stays = list_remaining_facilities(walked, asked) if walked else ()
     return context | {

@@ -12,11 +12,11 @@ from django.utils.translation import gettext as _
 from mulin.apps.nearby import map_svg
 from mulin.apps.nearby.models import Study
 from mulin.apps.nearby.queries.siting import UNREACHABLE_SECONDS
-from mulin.apps.nearby.rules import rooms as rules
-from mulin.apps.nearby.rules.drawing import Frame
+from mulin.apps.nearby.rules import room_plans as rules
+from mulin.apps.nearby.rules.map_layout import Frame
 from mulin.apps.nearby.rules.paces import PACES, round_up_minutes
 from mulin.apps.nearby.rules.siting import STATES
-from mulin.core.places.walking import load_walking_map
+from mulin.core.places.walking_network import load_walking_map
 
 MAP_HALF_WIDTH_M = 700  # of the map, to each side of the centre
 

@@ -28,7 +28,7 @@ MIN_PEOPLE_TO_PUBLISH = (
     10  # people: a study for fewer is shown to nobody, a community with fewer is not listed for everybody
 )
 
-SITING, ROOMS = "siting", "rooms"  # kinds of study: where it stands, and what goes into it (`rules.rooms`)
+SITING, ROOMS = "siting", "rooms"  # kinds of study: where it stands, and what goes into it (`rules.room_plans`)
 ASKED, FOUND, SHOWN = "asked", "found", "shown"
 STATES: dict[str, str | Promise] = {ASKED: _("测算中"), FOUND: _("待公开"), SHOWN: _("已公开")}
 _PREVIOUS_STATE = {ASKED: "", FOUND: ASKED, SHOWN: FOUND}

@@ -10,19 +10,19 @@ from django.shortcuts import redirect, render
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.nearby.actions import reports
-from mulin.apps.nearby.forms.where import ReportForm
+from mulin.apps.nearby.actions import error_reports
+from mulin.apps.nearby.forms.residents import ReportForm
 from mulin.apps.nearby.models import Report
-from mulin.apps.nearby.queries.circle import is_facility_open, is_public_holiday
+from mulin.apps.nearby.queries.walking_times import is_facility_open, is_public_holiday
 from mulin.core import gate
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Facility, Need
 from mulin.core.places.opening_hours import describe_opening_hours
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import get_community_title
-from mulin.core.places.walking import build_in_force_filter
+from mulin.core.places.walking_network import build_in_force_filter
 from mulin.core.records.days import to_local_date
-from mulin.core.submit import get_form_status_code, refusal_as_form_error
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 
 
 @declare_page_access(everybody=True, post=True)
@@ -33,7 +33,7 @@ def show_public_facility(request: Request, uuid: UUID) -> HttpResponse:
     form = ReportForm(request.POST or None)
     if form.is_valid():
         with refusal_as_form_error(form):
-            reports.report_facility_error(facility=row, by=viewer, now=now, **form.cleaned_data)
+            error_reports.report_facility_error(facility=row, by=viewer, now=now, **form.cleaned_data)
             messages.success(request, _("谢谢您，社区会去看看。看过以后，这里会改过来。"))
             return redirect("nearby:facility", uuid)
     local = timezone.localtime(now)

@@ -9,8 +9,8 @@ from mulin.apps.nearby.models import Study
 from mulin.apps.nearby.queries.study import build_study_context, is_study_proof_valid
 from mulin.apps.nearby.rules.siting import ROOMS
 from mulin.core import gate
-from mulin.core.exports import NOBODY, render_printout
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.exports.disclosure import NOBODY, render_printout
+from mulin.core.web.pages import Request, declare_page_access
 
 
 @declare_page_access(everybody=True)

@@ -8,9 +8,9 @@ from datetime import datetime
 from django.utils.translation import gettext as _
 from PIL import Image
 
-from mulin.apps.press.actions.face import branding_transaction
-from mulin.apps.press.actions.identity import PUBLISH_PERMISSION
-from mulin.apps.press.queries.identity import HOME_PHOTO, find_home_photo
+from mulin.apps.press.actions.branding import PUBLISH_PERMISSION
+from mulin.apps.press.actions.branding_thread import branding_transaction
+from mulin.apps.press.queries.branding import HOME_PHOTO, find_home_photo
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at

@@ -23,15 +23,16 @@ from mulin import canon
 from mulin.apps.press.models import Photo
 from mulin.apps.press.models.issues import Issue, Page, Slot
 from mulin.apps.press.queries import issues as queries
-from mulin.apps.press.rules import composing, permits
-from mulin.apps.press.rules.composing import PAGES, ComposedPiece, PieceEdit
-from mulin.core import gate, jobs, news
+from mulin.apps.press.rules import issue_composition, permits
+from mulin.apps.press.rules.issue_composition import PAGES, ComposedPiece, PieceEdit
+from mulin.core import gate, jobs
 from mulin.core.gate import Viewer
 from mulin.core.jobs.kinds import Text
 from mulin.core.jobs.models import Job
 from mulin.core.jobs.work import JobRun
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
+from mulin.core.publications import news
 from mulin.core.records import idempotency
 from mulin.core.records.locking import lock_row, lock_row_or_404
 from mulin.core.refusals import Changed, require
@@ -153,9 +154,14 @@ def update_issue_slot(
         if row.version != version:
             raise Changed(_("您打开以后，有人改过这篇稿子。您写的还在，请对照新的内容再保存一次。"))
         require(edit.page is None or 1 <= edit.page <= issue.most_pages, _("这一期没有这一版。"))
-        require(edit.weight is None or 1 <= edit.weight <= composing.LEAD_WEIGHT, _("分量是 1 到 10。"))
-        require(len(edit.title) <= composing.TITLE, _("改写的标题最多 %(n)s 个字。") % {"n": composing.TITLE})
-        require(len(edit.deck) <= composing.DECK, _("改写的副题最多 %(n)s 个字。") % {"n": composing.DECK})
+        require(edit.weight is None or 1 <= edit.weight <= issue_composition.LEAD_WEIGHT, _("分量是 1 到 10。"))
+        require(
+            len(edit.title) <= issue_composition.TITLE,
+            _("改写的标题最多 %(n)s 个字。") % {"n": issue_composition.TITLE},
+        )
+        require(
+            len(edit.deck) <= issue_composition.DECK, _("改写的副题最多 %(n)s 个字。") % {"n": issue_composition.DECK}
+        )
         if edit.text != row.text:
             row.written_by = by.ref if edit.text else ""
         row.stale = False
@@ -200,7 +206,7 @@ def _fit_pieces_on_pages(issue: Issue, pieces: list[ComposedPiece], now: datetim
             refused[piece.key] = "稿子太多，比它重的已经排满了。可以加重分量、指定版面或设为必登。"
             continue
         try:
-            stories.append(composing.build_typesetter_story(piece, photos, issue.site))
+            stories.append(issue_composition.build_typesetter_story(piece, photos, issue.site))
         except BadSheet as wrong:
             refused[piece.key] = str(wrong)
     require(stories, _("还没有稿子可以排。"))
@@ -250,7 +256,7 @@ def lay_out_issue(*, uuid: UUID, version: int, now: datetime) -> bool:
     with transaction.atomic():
         sync_issue_slots(issue, pieces)
     slots = list(issue.slots.all())
-    pieces, again = composing.drop_duplicate_stories(pieces, {slot.key: slot.edit for slot in slots})
+    pieces, again = issue_composition.drop_duplicate_stories(pieces, {slot.key: slot.edit for slot in slots})
     laid = _fit_pieces_on_pages(issue, queries.compose_issue_pieces(issue, slots, pieces), now)
     laid.refused.update({key: f"同一件事已经写在《{title}》里。两篇都要，请设为必登。" for key, title in again.items()})
     renamed = _apply_permit_to_issue(issue, now)
@@ -266,7 +272,7 @@ def lay_out_issue(*, uuid: UUID, version: int, now: datetime) -> bool:
             return False
         standing = queries.assign_pieces_to_pages(laid.pieces, pages)
         current.name, current.permit, current.licence = issue.name, issue.permit, issue.licence
-        current.content = composing.dump_pieces(standing)
+        current.content = issue_composition.dump_pieces(standing)
         current.remarks = canon.to_canonical_json(
             [*renamed, *missing, *_warn_about_unchecked_photos(standing), *laid.layout.remarks]
         )

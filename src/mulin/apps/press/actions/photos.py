@@ -13,17 +13,18 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.press.actions.praising import take_down_praise_articles
-from mulin.apps.press.actions.taking_out import redact_issues
-from mulin.apps.press.actions.writing import PUBLISH, lock_article, mark_article_unreviewed, redact_article
+from mulin.apps.press.actions.articles import PUBLISH, lock_article, mark_article_unreviewed, redact_article
+from mulin.apps.press.actions.praise import take_down_praise_articles
+from mulin.apps.press.actions.redaction import redact_issues
 from mulin.apps.press.models import Article, Issue, Photo, Praise, State
-from mulin.core import gate, news
+from mulin.core import gate
 from mulin.core.events import ConsentWithdrawn
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.actions.consents import record_consent
 from mulin.core.people.consent import may_be_under_14
 from mulin.core.people.models import Person, Purpose
 from mulin.core.people.queries import has_consented
+from mulin.core.publications import news
 from mulin.core.records import attachments
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment

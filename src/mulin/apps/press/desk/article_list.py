@@ -7,15 +7,15 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.press.actions.writing import PUBLISH, WRITE
+from mulin.apps.press.actions.articles import PUBLISH, WRITE
 from mulin.apps.press.models import Article, Kind, State
 from mulin.apps.press.queries import drafts
 from mulin.apps.press.table import build_article_export_rows
 from mulin.core import gate
-from mulin.core.access import naming
-from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.access import actor_names
+from mulin.core.exports.disclosure import NOBODY
 from mulin.core.places.list_filters import build_community_filter
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Cell,
     ChoiceFilter,
@@ -52,7 +52,7 @@ def build_article_state_cell(row: Article) -> Cell:
 
 
 def _attach_writer_names(rows: list[Article]) -> list[tuple[Article, str]]:
-    names = naming.get_public_actor_names(row.made_by for row in rows)
+    names = actor_names.get_public_actor_names(row.made_by for row in rows)
     return [(row, names.get(row.made_by, "")) for row in rows]
 
 

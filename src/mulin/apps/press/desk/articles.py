@@ -14,15 +14,15 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import pgettext, pgettext_lazy
 
-from mulin.apps.press.actions import praising, reviewing
-from mulin.apps.press.actions.writing import PUBLISH, WRITE
+from mulin.apps.press.actions import article_review, praise
+from mulin.apps.press.actions.articles import PUBLISH, WRITE
 from mulin.apps.press.desk.article_list import build_article_list_link, build_article_state_cell
 from mulin.apps.press.desk.editor import edit_article_draft, get_staff_article_or_404
 from mulin.apps.press.forms.articles import PraiseConsentForm, PublishForm, ReviewNoteForm, WithdrawalReasonForm
 from mulin.apps.press.models import Article, Kind, Review, State
-from mulin.apps.press.queries import drafts, reading
+from mulin.apps.press.queries import article_display, drafts
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_action, serve_record
 from mulin.core.workbench.action_pages import get_requested_action
 from mulin.core.workbench.register_history import build_register_timeline
@@ -82,7 +82,7 @@ def build_article_record(request: Request, row: Article) -> Record:
         context=lambda: {
             "article": row,
             "state": build_article_state_cell(row),
-            "parts": reading.build_display_blocks(row),
+            "parts": article_display.build_display_blocks(row),
             "photos": row.photos.select_related("file"),
             "history": partial(_build_article_timeline, row, request.viewer),
             **drafts.get_praise_context(row, timezone.localdate()),
@@ -95,7 +95,7 @@ def _build_praise_actions(row: Article, how: dict[str, Any]) -> dict[str, Action
     return {
         "agree": Action(
             _("登记本人同意"),
-            lambda form: praising.record_praise_consent(**form.cleaned_data, **how),
+            lambda form: praise.record_praise_consent(**form.cleaned_data, **how),
             partial(PraiseConsentForm, guardians=praised.get("guardians", ())),
             offered=bool(praised) and not praised["praise"].agreed_at,
             note=_("同意记入本人的授权记录，本人随时可以撤回。"),
@@ -104,7 +104,7 @@ def _build_praise_actions(row: Article, how: dict[str, Any]) -> dict[str, Action
         ),
         "decline": Action(
             _("登记本人不同意"),
-            lambda _form: praising.decline_praise_article(**how),
+            lambda _form: praise.decline_praise_article(**how),
             offered=bool(praised),
             icon="circle-x",
             note=_("文章不再登，名字从稿子和报纸里去掉，不能恢复。"),
@@ -117,16 +117,16 @@ def _build_article_actions(request: Request, row: Article) -> dict[str, Action]:
     viewer, state = request.viewer, row.state
     how: dict[str, Any] = {"uuid": row.uuid, "by": viewer, "now": timezone.now()}
     publishes = viewer.can(PUBLISH, row.place_path)
-    reviews = publishes and state == State.REVIEW and viewer.ref not in reviewing.list_authors(row)
+    reviews = publishes and state == State.REVIEW and viewer.ref not in article_review.list_authors(row)
 
     def publish(form: PublishForm) -> None:
-        published = reviewing.approve_article(**form.cleaned_data, **how).state == State.PUBLISHED
+        published = article_review.approve_article(**form.cleaned_data, **how).state == State.PUBLISHED
         messages.success(request, _("已发布。") if published else _("审核通过，到时自动发布。"))
 
     actions = _build_praise_actions(row, how) | {
         "send": Action(
             _("提交审核"),
-            lambda _form: reviewing.submit_article_for_review(**how),
+            lambda _form: article_review.submit_article_for_review(**how),
             offered=state == State.DRAFT,
             icon="send",
             success=_("已提交，等另一位同事审核。"),
@@ -135,7 +135,7 @@ def _build_article_actions(request: Request, row: Article) -> dict[str, Action]:
         ),
         "back": Action(
             _("退回修改"),
-            lambda form: reviewing.return_article_to_writer(**form.cleaned_data, **how),
+            lambda form: article_review.return_article_to_writer(**form.cleaned_data, **how),
             ReviewNoteForm,
             offered=state in {State.REVIEW, State.SCHEDULED},
             icon="undo-2",
@@ -143,7 +143,7 @@ def _build_article_actions(request: Request, row: Article) -> dict[str, Action]:
         ),
         "hang": Action(
             _("紧急发布"),
-            lambda _form: reviewing.publish_urgent_notice(**how),
+            lambda _form: article_review.publish_urgent_notice(**how),
             offered=state == State.REVIEW and row.kind == Kind.NOTICE and not reviews,
             icon="megaphone",
             success=_("已发布。"),
@@ -152,7 +152,7 @@ def _build_article_actions(request: Request, row: Article) -> dict[str, Action]:
         ),
         "drop": Action(
             _("作废稿件"),
-            lambda _form: reviewing.discard_article(**how),
+            lambda _form: article_review.discard_article(**how),
             offered=state in {State.DRAFT, State.REVIEW},
             icon="trash-2",
             note=_("这篇稿子不能再改，也不能再发布。"),
@@ -171,7 +171,7 @@ def _build_article_actions(request: Request, row: Article) -> dict[str, Action]:
         )
         actions["confirm"] = Action(
             _("补审通过"),
-            lambda _form: reviewing.confirm_published_article(**how),
+            lambda _form: article_review.confirm_published_article(**how),
             icon="check",
             intro="press/preview.html",
             offered=state == State.PUBLISHED
@@ -181,7 +181,7 @@ def _build_article_actions(request: Request, row: Article) -> dict[str, Action]:
         )
         actions["withdraw"] = Action(
             _("撤稿"),
-            lambda form: reviewing.withdraw_article(**form.cleaned_data, **how),
+            lambda form: article_review.withdraw_article(**form.cleaned_data, **how),
             WithdrawalReasonForm,
             offered=state == State.PUBLISHED,
             icon="eye-off",

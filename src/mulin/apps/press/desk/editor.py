@@ -11,18 +11,18 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.press.actions import reviewing, writing
-from mulin.apps.press.actions.writing import PUBLISH, WRITE
+from mulin.apps.press.actions import article_review, articles
+from mulin.apps.press.actions.articles import PUBLISH, WRITE
 from mulin.apps.press.desk.article_list import build_article_list_link
 from mulin.apps.press.forms.articles import SELECTABLE_KINDS, ArticleCorrectionForm, ArticleForm, NewArticleForm
 from mulin.apps.press.models import Article, Review, State
-from mulin.apps.press.queries import drafts, reading
-from mulin.apps.press.rules.notation import MarkupVocabulary
+from mulin.apps.press.queries import article_display, drafts
+from mulin.apps.press.rules.article_markup import MarkupVocabulary
 from mulin.core import gate
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.queries import list_permitted_places
 from mulin.core.refusals import Changed
-from mulin.core.submit import get_form_status_code, refusal_as_form_error, update_form_version
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, update_form_version
 from mulin.core.workbench import Link
 
 
@@ -39,7 +39,7 @@ def _render_editor(request: Request, row: Article | None, known: MarkupVocabular
     }
     context["editor"] = {"draft": context.pop("draft")}  # the name under which the browser keeps what is typed
     if row is not None:
-        context |= {"article": row, "parts": reading.build_display_blocks(row), "photos": row.photos.all()}
+        context |= {"article": row, "parts": article_display.build_display_blocks(row), "photos": row.photos.all()}
         context["parent"] = Link(row.title, reverse("press:write", args=[row.thread.number]))
     return render(request, "press/editor.html", context, status=get_form_status_code(request))
 
@@ -50,14 +50,14 @@ def start_article(request: Request) -> HttpResponse:
     viewer = request.viewer
     places = list_permitted_places(viewer, WRITE)
     kind = {"kind": request.GET["kind"]} if request.GET.get("kind") in dict(SELECTABLE_KINDS) else {}
-    known = reading.build_markup_vocabulary(
+    known = article_display.build_markup_vocabulary(
         request.POST.get("place") or next(iter(places.values_list("path", flat=True)), "")
     )
     form = NewArticleForm(request.POST or None, places=places, names=known, initial=kind)
     if request.method == "POST" and form.is_valid():
         data = form.cleaned_data
         with refusal_as_form_error(form):
-            row = writing.create_article(
+            row = articles.create_article(
                 said=form.said(), place=data["place"], by=viewer, now=timezone.now(), key=data["key"]
             )
             messages.success(request, _("草稿已保存。"), extra_tags="draft-article-new")
@@ -74,16 +74,16 @@ def start_article(request: Request) -> HttpResponse:
 
 def edit_article_draft(request: Request, row: Article) -> HttpResponse:
     """Show or save a draft article in the editor; the `send` button also submits it for review."""
-    number, known, theirs = row.thread.number, reading.build_markup_vocabulary(row.place_path), None
+    number, known, theirs = row.thread.number, article_display.build_markup_vocabulary(row.place_path), None
     form = ArticleForm(
         request.POST if request.method == "POST" else None, names=known, initial=ArticleForm.words(row, known)
     )
     if form.is_valid():
         by, now, based_on = request.viewer, timezone.now(), form.cleaned_data["based_on"] or 0
         with refusal_as_form_error(form) as tried:
-            writing.update_article_draft(uuid=row.uuid, said=form.said(), based_on=based_on, by=by, now=now)
+            articles.update_article_draft(uuid=row.uuid, said=form.said(), based_on=based_on, by=by, now=now)
             if "send" in request.POST:
-                reviewing.submit_article_for_review(uuid=row.uuid, by=by, now=now)
+                article_review.submit_article_for_review(uuid=row.uuid, by=by, now=now)
             said = _("已提交，等另一位同事审核。") if "send" in request.POST else _("草稿已保存。")
             messages.success(request, said, extra_tags=f"draft-article-{number}")
             return redirect("press:write", number=number)
@@ -105,7 +105,7 @@ def edit_published_article(request: Request, number: str) -> HttpResponse:
     row = get_staff_article_or_404(request, number)
     if row.state != State.PUBLISHED:
         raise Http404
-    known = reading.build_markup_vocabulary(row.place_path)
+    known = article_display.build_markup_vocabulary(row.place_path)
     form, theirs = (
         ArticleCorrectionForm(request.POST or None, names=known, initial=ArticleCorrectionForm.words(row, known)),
         None,
@@ -113,7 +113,7 @@ def edit_published_article(request: Request, number: str) -> HttpResponse:
     if request.method == "POST" and form.is_valid():
         data = form.cleaned_data
         with refusal_as_form_error(form) as tried:
-            writing.correct_article(
+            articles.correct_article(
                 uuid=row.uuid,
                 said=form.said(),
                 correction=data["correction"],

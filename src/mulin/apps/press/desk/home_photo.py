@@ -9,11 +9,11 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from mulin.apps.press.actions.branding import PUBLISH_PERMISSION
 from mulin.apps.press.actions.home_photo import remove_home_photo, set_home_photo
-from mulin.apps.press.actions.identity import PUBLISH_PERMISSION
-from mulin.apps.press.queries.identity import find_community_by_code, find_home_photo
-from mulin.core.pages import Request, declare_page_access
+from mulin.apps.press.queries.branding import find_community_by_code, find_home_photo
 from mulin.core.places.queries import find_subdistrict
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, serve_record
 
 

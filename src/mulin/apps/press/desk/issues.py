@@ -16,8 +16,8 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, pgettext
 
+from mulin.apps.press.actions import issue_publishing, permits, photos
 from mulin.apps.press.actions import issues as actions
-from mulin.apps.press.actions import permits, photos, printing
 from mulin.apps.press.actions.issues import JOB, PUBLISH
 from mulin.apps.press.desk.articles import LAYOUT
 from mulin.apps.press.desk.photos import parse_people_on_photo
@@ -25,16 +25,16 @@ from mulin.apps.press.forms.issues import IssueCorrectionForm, IssueSettingsForm
 from mulin.apps.press.models.issues import Issue, Slot
 from mulin.apps.press.queries import issues as queries
 from mulin.core import gate
-from mulin.core.access import naming
-from mulin.core.exports import NOBODY
+from mulin.core.access import actor_names
+from mulin.core.exports.disclosure import NOBODY
 from mulin.core.jobs.models import Job, State
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.queries import list_permitted_places
-from mulin.core.records import way_back
+from mulin.core.records import undo_window
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
-from mulin.core.submit import update_form_version
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import update_form_version
 from mulin.core.workbench import (
     Action,
     ActionSubject,
@@ -146,7 +146,7 @@ def start_newspaper_issue(request: Request) -> HttpResponse:
 
 def _build_issue_timeline(row: Issue) -> list[TimelineItem]:
     corrections = list(row.corrections.order_by("-pk"))
-    who = naming.get_public_actor_names([row.begun_by, *(one.by for one in corrections)])
+    who = actor_names.get_public_actor_names([row.begun_by, *(one.by for one in corrections)])
     items = [TimelineItem(one.at, _("更正"), who.get(one.by, ""), one.text, icon="pencil-line") for one in corrections]
     steps = (
         (row.sample_on, _("送交样本"), "send"),
@@ -165,7 +165,7 @@ def _build_issue_context(issue: Issue) -> dict[str, Any]:
     return {
         "issue": issue,
         "state": _build_issue_state_cell(issue),
-        "back_until": way_back.find_undo_deadline(issue.printed_at, timezone.now()),
+        "back_until": undo_window.find_undo_deadline(issue.printed_at, timezone.now()),
         "standing": [slot for slot in slots if slot.stands],
         "waiting": [slot for slot in slots if not slot.stands and not slot.gone],
         "pictures": list(issue.pictures.order_by("number").values_list("number", flat=True)),
@@ -206,7 +206,7 @@ def _build_issue_actions(request: Request, row: Issue) -> dict[str, Action]:
     return {
         "print": Action(
             _("审定出版"),
-            lambda form: printing.print_issue(version=form.cleaned_data["version"] or 0, **how),
+            lambda form: issue_publishing.print_issue(version=form.cleaned_data["version"] or 0, **how),
             partial(PrintIssueForm, initial={"version": row.version}),
             offered=row.state == Issue.State.PROOF,
             note=f"{readers} {undoing}",
@@ -243,7 +243,7 @@ def _build_issue_actions(request: Request, row: Issue) -> dict[str, Action]:
         ),
         "correct": Action(
             _("刊登更正"),
-            lambda form: printing.add_issue_correction(
+            lambda form: issue_publishing.add_issue_correction(
                 key=form.cleaned_data["piece"], text=form.cleaned_data["text"], **how
             ),
             partial(IssueCorrectionForm, pieces=[(piece.key, piece.heading) for piece in row.pieces]),
@@ -253,7 +253,7 @@ def _build_issue_actions(request: Request, row: Issue) -> dict[str, Action]:
         ),
         "back": Action(
             _("撤回这一期"),
-            lambda _form: printing.unpublish_issue(**how),
+            lambda _form: issue_publishing.unpublish_issue(**how),
             in_menu=False,
             note=_("网页和 PDF 都撤下来，版面和期号留着，改好再出。已经下载的收不回来。"),
             success=_("撤回了，网页上看不到了。PDF 要是已经发出去，请告诉对方先别印。"),

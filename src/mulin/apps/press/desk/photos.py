@@ -13,16 +13,16 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.press.actions import photos
+from mulin.apps.press.actions.articles import WRITE
 from mulin.apps.press.actions.photos import PhotoDetails
-from mulin.apps.press.actions.writing import WRITE
 from mulin.apps.press.desk.articles import build_article_record
 from mulin.apps.press.desk.editor import get_staff_article_or_404
 from mulin.apps.press.forms.articles import PhotoCropForm, PhotoForm
 from mulin.apps.press.models import Article, Photo
 from mulin.core.access.person_lookup import get_person_by_typed_text
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_action
 
 

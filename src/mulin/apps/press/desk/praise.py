@@ -7,13 +7,13 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.press.actions import praising
-from mulin.apps.press.actions.writing import WRITE, ArticleContent
+from mulin.apps.press.actions import praise
+from mulin.apps.press.actions.articles import WRITE, ArticleContent
 from mulin.apps.press.forms.articles import PraiseForm
-from mulin.apps.press.queries import reading
-from mulin.apps.press.rules import notation
+from mulin.apps.press.queries import article_display
+from mulin.apps.press.rules import article_markup
 from mulin.core.access.person_lookup import resolve_person_field
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, serve_action
 
 
@@ -21,13 +21,15 @@ from mulin.core.workbench import Action, ActionSubject, serve_action
 def start_praise_article(request: Request, number: str) -> HttpResponse:
     """Show the form that drafts a praise article from a voice; consent is recorded on the article."""
     viewer = request.viewer
-    voice = praising.get_readable_voice_thread(number, viewer)
+    voice = praise.get_readable_voice_thread(number, viewer)
 
     def begin(form: PraiseForm) -> str:
         data = form.cleaned_data
-        blocks = notation.parse_article_markup(data["text"], reading.build_markup_vocabulary(voice.place_path))
+        blocks = article_markup.parse_article_markup(
+            data["text"], article_display.build_markup_vocabulary(voice.place_path)
+        )
         said = ArticleContent(data["title"], blocks, section=data["section"], byline=viewer.name[:60])
-        row = praising.create_praise_article(
+        row = praise.create_praise_article(
             voice=number,
             person=resolve_person_field(form, "who", viewer),
             said=said,

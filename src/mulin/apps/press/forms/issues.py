@@ -11,9 +11,9 @@ from mulin.apps.press.actions.issues import IssueSettings
 from mulin.apps.press.forms.articles import PhotoForm
 from mulin.apps.press.models import Photo
 from mulin.apps.press.models.issues import Slot
-from mulin.apps.press.rules.composing import LEAD_WEIGHT, PAGES, PieceEdit
-from mulin.core.fields import DayField, TokenField
-from mulin.core.places.choosing import PlaceChoicesMixin
+from mulin.apps.press.rules.issue_composition import LEAD_WEIGHT, PAGES, PieceEdit
+from mulin.core.forms.fields import DayField, TokenField
+from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
 
 

@@ -6,8 +6,8 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.press.models import Permit
-from mulin.core.fields import DayField, TokenField, WholeNumberField
-from mulin.core.places.choosing import PlaceChoicesMixin
+from mulin.core.forms.fields import DayField, TokenField, WholeNumberField
+from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
 
 

@@ -10,9 +10,9 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
 from mulin import canon
-from mulin.apps.press.rules import course
+from mulin.apps.press.rules import article_states
 from mulin.apps.press.rules.blocks import Block, load_blocks
-from mulin.core.language import choose_localized_name
+from mulin.core.i18n.language import choose_localized_name
 
 
 class Kind(models.TextChoices):
@@ -25,14 +25,14 @@ class Kind(models.TextChoices):
 
 
 class State(models.TextChoices):
-    """The states of an article, derived from its register entries (`rules.course`)."""
+    """The states of an article, derived from its register entries (`rules.article_states`)."""
 
-    DRAFT = course.DRAFT, _("在写")
-    REVIEW = course.REVIEW, _("等人看")
-    SCHEDULED = course.SCHEDULED, _("到日子就发布")
-    PUBLISHED = course.PUBLISHED, _("发布了")
-    WITHDRAWN = course.WITHDRAWN, _("撤下了")
-    DROPPED = course.DROPPED, pgettext_lazy("article", "不用了")
+    DRAFT = article_states.DRAFT, _("在写")
+    REVIEW = article_states.REVIEW, _("等人看")
+    SCHEDULED = article_states.SCHEDULED, _("到日子就发布")
+    PUBLISHED = article_states.PUBLISHED, _("发布了")
+    WITHDRAWN = article_states.WITHDRAWN, _("撤下了")
+    DROPPED = article_states.DROPPED, pgettext_lazy("article", "不用了")
 
 
 class Article(models.Model):

@@ -8,7 +8,7 @@ import uuid
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.press.rules.composing import PAGES, ComposedPiece, PieceEdit, load_pieces
+from mulin.apps.press.rules.issue_composition import PAGES, ComposedPiece, PieceEdit, load_pieces
 
 
 class Issue(models.Model):
@@ -16,7 +16,7 @@ class Issue(models.Model):
 
     `since` is the start of the period it reports on. `version` counts the editors' changes; `laid` is the
     version the pages show. `pages` is the page count an editor wants, 0 for as many as needed. `content`
-    is canonical JSON of the pieces on the pages (`rules.composing`), `sheet` the exact PDF to be printed;
+    is canonical JSON of the pieces on the pages (`rules.issue_composition`), `sheet` the exact PDF to be printed;
     after printing only a withdrawn photo or name changes the issue. `site` is the prefix of its URLs.
     `permit` and `licence` are those the pages were laid out with; `leaflet` asks for a leaflet although
     there is a permit. `sample_on` is the day on which a sample copy went to the authority.
@@ -94,7 +94,7 @@ class Issue(models.Model):
 class Slot(models.Model):
     """A candidate piece for an issue with the editors' decisions; empty texts leave it as offered.
 
-    `key` is that of the offer (`core.news`); `offered…` is the latest offer, and `gone` says that it is
+    `key` is that of the offer (`core.publications.news`); `offered…` is the latest offer, and `gone` says that it is
     no longer offered. `stands` is the page it is on, `why` the reason when it is on none. `written_by`
     rewrote its text; `stale` says that the facts changed after the rewrite.
     """

@@ -12,13 +12,13 @@ from django.utils import translation
 from django.utils.translation import gettext as _
 
 from mulin.apps.press.models import Article, Kind, Praise, State
-from mulin.apps.press.queries import reading
-from mulin.apps.press.rules import notation
+from mulin.apps.press.queries import article_display
+from mulin.apps.press.rules import article_markup
+from mulin.apps.press.rules.article_markup import MarkupVocabulary
 from mulin.apps.press.rules.blocks import LiveFigure, load_blocks
-from mulin.apps.press.rules.comparing import DiffLine, diff_texts
-from mulin.apps.press.rules.notation import MarkupVocabulary
+from mulin.apps.press.rules.text_diff import DiffLine, diff_texts
 from mulin.core import gate
-from mulin.core.access.naming import get_public_actor_names
+from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Purpose
 from mulin.core.people.queries import list_delegates
@@ -64,12 +64,14 @@ def _format_revision_text(words: str, known: MarkupVocabulary) -> str:
     """Format a stored revision as text: its header fields, then its blocks in editor markup."""
     said = json.loads(words)
     heads = [f"【{name}】{said[key]}" for key, name in HEADER_LABELS.items() if said[key]]
-    return "\n".join([*heads, notation.format_article_markup(load_blocks(said["blocks"]), known)])
+    return "\n".join([*heads, article_markup.format_article_markup(load_blocks(said["blocks"]), known)])
 
 
 def diff_against_saved_text(typed: str, article: Article, known: MarkupVocabulary) -> list[DiffLine]:
     """Return the lines in which an article's saved text differs from the typed text."""
-    return [line for line in diff_texts(typed, notation.format_article_markup(article.parts, known)) if not line.same]
+    return [
+        line for line in diff_texts(typed, article_markup.format_article_markup(article.parts, known)) if not line.same
+    ]
 
 
 def diff_article_version(article: Article, version: int) -> list[DiffLine] | None:
@@ -77,7 +79,7 @@ def diff_article_version(article: Article, version: int) -> list[DiffLine] | Non
     rows = dict(article.revisions.filter(number__in=[version, version - 1]).values_list("number", "words"))
     if version not in rows:
         return None
-    known = reading.build_markup_vocabulary(article.place_path)
+    known = article_display.build_markup_vocabulary(article.place_path)
     before = _format_revision_text(rows[version - 1], known) if version - 1 in rows else ""
     return diff_texts(before, _format_revision_text(rows[version], known))
 
@@ -89,7 +91,7 @@ def list_markup_examples(known: MarkupVocabulary, today: date) -> list[tuple[str
     with translation.override("zh-hans"):
         months = (last.replace(day=1).isoformat(), last.isoformat())
         figures = [
-            notation.format_article_markup([LiveFigure(key, known.here, *months)], known)
+            article_markup.format_article_markup([LiveFigure(key, known.here, *months)], known)
             for key in known.figures.values()
         ]
     marks = [

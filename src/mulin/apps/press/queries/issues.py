@@ -12,16 +12,24 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.press.models import Article, Permit, Photo
 from mulin.apps.press.models.issues import Correction, Issue, Slot
-from mulin.apps.press.rules import composing
-from mulin.apps.press.rules.composing import CHECK_CODE_KEY, ComposedPiece, PiecePhoto
-from mulin.core import gate, news, storage
+from mulin.apps.press.rules import issue_composition
+from mulin.apps.press.rules.issue_composition import CHECK_CODE_KEY, ComposedPiece, PiecePhoto
+from mulin.core import gate, storage
+from mulin.core.exports.pdf_response import find_print_theme
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.groups.queries import get_community_committee, get_subdistrict_office
 from mulin.core.meetings.models import Meeting
-from mulin.core.news import HELP, NewsPeriod, Story, ensure_full_stop, format_chinese_date, format_chinese_datetime
-from mulin.core.pdf_response import find_print_theme
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict, get_community_path
+from mulin.core.publications import news
+from mulin.core.publications.news import (
+    HELP,
+    NewsPeriod,
+    Story,
+    ensure_full_stop,
+    format_chinese_date,
+    format_chinese_datetime,
+)
 from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.records.models import Attachment, Day, Entry
 from mulin.engines.typeset.newspaper import Filler, Newspaper
@@ -33,7 +41,11 @@ def list_offered_pieces(issue: Issue, now: datetime) -> list[Story]:
     """Return all candidate pieces for an issue: news since the last issue, check code and corrections."""
     past = Entry.objects.filter(at__gt=now + timedelta(days=1)).exists()
     told = news.collect_stories(NewsPeriod(issue.place_path, issue.since, now, past))
-    return [*composing.boost_section_leaders(told), *_build_check_code_piece(now), *_build_corrections_piece(issue)]
+    return [
+        *issue_composition.boost_section_leaders(told),
+        *_build_check_code_piece(now),
+        *_build_corrections_piece(issue),
+    ]
 
 
 def _find_last_sealed_day(now: datetime) -> Day | None:
@@ -82,7 +94,7 @@ def get_piece_photos(pieces: Sequence[Story]) -> dict[str, PiecePhoto]:
         found[name] = PiecePhoto(
             name,
             photo.alt,
-            composing.format_photo_caption(photo.file.caption or photo.alt, photo.names),
+            issue_composition.format_photo_caption(photo.file.caption or photo.alt, photo.names),
             photo.credit,
             focus,
         )
@@ -104,8 +116,10 @@ def compose_issue_pieces(issue: Issue, slots: Iterable[Slot], pieces: Sequence[S
         if edit and not edit.out:
             home = homes.get(get_community_path(piece.place_path), "") if piece.place_path else ""
             byline = "　".join(part for part in (home if home != issue.place.name else "", piece.number) if part)
-            found.append(composing.apply_piece_edit(piece, edit, byline=byline, photo=pictures.get(piece.photo)))
-    return composing.promote_lead_piece(found)
+            found.append(
+                issue_composition.apply_piece_edit(piece, edit, byline=byline, photo=pictures.get(piece.photo))
+            )
+    return issue_composition.promote_lead_piece(found)
 
 
 def read_photo_files(pieces: Iterable[ComposedPiece]) -> dict[str, bytes]:

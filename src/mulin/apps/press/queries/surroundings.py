@@ -7,9 +7,9 @@ from collections.abc import Callable, Sequence
 import numpy as np
 from numpy.typing import NDArray
 
-from mulin.apps.press.queries.signs import OLD, SignPosition
-from mulin.apps.press.rules.signs import Arrow
-from mulin.core.places.walking import WalkingMap
+from mulin.apps.press.queries.street_signs import OLD, SignPosition
+from mulin.apps.press.rules.street_signs import Arrow
+from mulin.core.places.walking_network import WalkingMap
 from mulin.engines import identity, reach
 from mulin.engines.identity.maps import Course, Metres
 

@@ -6,8 +6,8 @@ import re
 from collections.abc import Sequence
 from datetime import date
 
-from mulin.apps.press.rules.composing import CHECK_CODE_KEY, ComposedPiece
-from mulin.core.news import ensure_full_stop
+from mulin.apps.press.rules.issue_composition import CHECK_CODE_KEY, ComposedPiece
+from mulin.core.publications.news import ensure_full_stop
 from mulin.engines import typeset
 from mulin.engines.typeset.large_print import Heading, LargePrint, Paragraph
 

@@ -16,17 +16,17 @@ from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 
 from mulin.apps.press.models import Article, Kind, State
-from mulin.apps.press.queries import reading
+from mulin.apps.press.queries import article_display
 from mulin.apps.press.queries.articles import list_published_articles
 from mulin.apps.press.rules.blocks import Picture, list_text_lines
 from mulin.core import gate
-from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.pdf_response import render_pdf_response
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.places.models import Place
 from mulin.core.places.queries import clean_public_place_path, get_community_title, get_duty_phone, list_communities
 from mulin.core.records.days import to_local_date
 from mulin.core.records.queries import find_latest_sealed_day
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines import typeset
 from mulin.engines.typeset.glyphs import describe_character
 
@@ -73,9 +73,9 @@ def list_public_articles(request: Request) -> HttpResponse:
     rows = list_published_articles(
         asked["place"], now, kinds=[asked["kind"]] if asked["kind"] else STORY_KINDS, above=True
     )
-    sections = reading.list_top_sections(rows)
+    sections = article_display.list_top_sections(rows)
     shown = Paginator(rows.filter(section=section) if section else rows, ROWS).get_page(request.GET.get("page"))
-    photos = reading.get_first_photos(list(shown))
+    photos = article_display.get_first_photos(list(shown))
     told = [(row, summarize_article(row), photos.get(row.pk)) for row in shown]
     pinned = (
         list_published_articles(asked["place"], now, kinds=[Kind.NOTICE], above=True)
@@ -106,7 +106,8 @@ def show_notice_board(request: Request) -> HttpResponse:
         **asked,
         "page": shown,
         "rows": [
-            (row, [part for part in reading.build_text_only_blocks(row) if part.kind != "figure"]) for row in shown
+            (row, [part for part in article_display.build_text_only_blocks(row) if part.kind != "figure"])
+            for row in shown
         ],
         "communities": list_communities(),
         "day": find_latest_sealed_day(),
@@ -126,14 +127,14 @@ def show_article(request: Request, number: str) -> HttpResponse:
     row, now = _get_public_article_or_404(request, number), timezone.now()
     if row.state == State.WITHDRAWN:
         return render(request, "press/withdrawn.html", {"article": row}, status=GONE)
-    shown = reading.build_display_blocks(row)
+    shown = article_display.build_display_blocks(row)
     context = {
         "article": row,
         "parts": shown,
-        "corrections": reading.list_article_corrections(row),
+        "corrections": article_display.list_article_corrections(row),
         "expired": row.expire_at and row.expire_at <= now,
         "rare": list_rare_characters([row.title, row.deck, row.byline, *list_text_lines(row.parts)]),
-        "more": reading.list_related_articles(row, now),
+        "more": article_display.list_related_articles(row, now),
         "summary": summarize_article(row),
         "photo": next((part.photo for part in shown if part.photo), None),
     }

@@ -18,9 +18,9 @@ from mulin.apps.press.queries import issues as queries
 from mulin.apps.press.rules import editions
 from mulin.apps.press.views.articles import list_rare_characters
 from mulin.core import gate
-from mulin.core.exports import NOBODY, mark_as_download
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.exports.disclosure import NOBODY, mark_as_download
 from mulin.core.records.days import ZONE
+from mulin.core.web.pages import Request, declare_page_access
 
 ROWS, LATEST, HOUR = 12, 8, 3600
 

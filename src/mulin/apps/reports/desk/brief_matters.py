@@ -17,9 +17,9 @@ from mulin.apps.reports.overview_panels import STATE_NAMES
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.matters import MatterFilters, build_state_condition, list_visible_matters
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.list_filters import build_place_filter
 from mulin.core.places.queries import list_cached_communities
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
     BulkAction,

@@ -33,20 +33,20 @@ from mulin.apps.reports.queries.month_report import (
 from mulin.apps.reports.queries.overview import COMMUNITY
 from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.queries.categories import get_category_name as category
-from mulin.apps.voice.queries.facts import format_local_timestamp
+from mulin.apps.voice.queries.public_data import format_local_timestamp
 from mulin.apps.voice.rules.month import Month, parse_month
 from mulin.apps.voice.rules.rates import RateKind
 from mulin.apps.voice.views.rates import format_month_name
 from mulin.core import gate
-from mulin.core.bars import render_bar_list
-from mulin.core.csv_export import build_csv
-from mulin.core.exports import NOBODY, mark_as_download
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.exports.disclosure import NOBODY, mark_as_download
+from mulin.core.exports.spreadsheets import build_csv
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES, get_community_path, list_path_prefixes
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Changed
-from mulin.core.submit import update_form_version
+from mulin.core.web.bar_charts import render_bar_list
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import update_form_version
 from mulin.core.workbench import Action, ActionSubject, Export, Link, Listing, serve_action, serve_list
 from mulin.core.workbench.action_pages import get_requested_action
 

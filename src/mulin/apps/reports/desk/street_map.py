@@ -20,9 +20,9 @@ from mulin.apps.reports.rules.map_drawing import MapCommunity, build_map_legend,
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.rules.month import parse_month
 from mulin.core import gate
-from mulin.core.bars import render_bar_list
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.records.days import to_local_date
+from mulin.core.web.bar_charts import render_bar_list
+from mulin.core.web.pages import Request, declare_page_access
 
 
 @declare_page_access(verb=OFFICE)

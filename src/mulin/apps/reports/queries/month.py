@@ -15,7 +15,7 @@ from django.db.models.expressions import Combinable
 
 from mulin.apps.voice.models import Channel, Commitment, Matter, Round, Voice
 from mulin.apps.voice.queries import as_of
-from mulin.apps.voice.queries.counted import cache_count, select_community_path
+from mulin.apps.voice.queries.cached_counts import cache_count, select_community_path
 from mulin.apps.voice.rules.matter import LIVE
 from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.state import RoundResult

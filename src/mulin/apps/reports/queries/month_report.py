@@ -20,8 +20,8 @@ from mulin.apps.reports.queries.month import MonthFigures
 from mulin.apps.reports.queries.topics import annotate_public_title
 from mulin.apps.reports.rules.month import SECTIONS
 from mulin.apps.voice.models import Channel, Matter
-from mulin.apps.voice.queries import as_of, categories, rates, urging
-from mulin.apps.voice.queries.counted import cache_count
+from mulin.apps.voice.queries import as_of, categories, rates, reminders
+from mulin.apps.voice.queries.cached_counts import cache_count
 from mulin.apps.voice.queries.rates import RateScope, RateSet
 from mulin.apps.voice.rules.month import Month
 from mulin.core import gate
@@ -218,7 +218,8 @@ def _list_overdue_with_follow_up(asked: Month, now: datetime) -> list[Matter]:
         .select_related("thread", "holder")
         .defer("description")
         .annotate(
-            urged=Subquery(urged.annotate(n=Count("pk")).values("n")), watched=urging.match_supervised_matter(asked.end)
+            urged=Subquery(urged.annotate(n=Count("pk")).values("n")),
+            watched=reminders.match_supervised_matter(asked.end),
         )
     )
     return list(found) if asked.end > now else as_of.restore_overdue_state(found, asked.end)

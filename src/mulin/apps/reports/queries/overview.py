@@ -13,7 +13,7 @@ from mulin.apps.reports.queries.figures import ON_TIME, FigureQuery, build_overv
 from mulin.apps.reports.queries.month import match_voices_in_month
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import rates
-from mulin.apps.voice.queries.counted import cache_count, select_community_path
+from mulin.apps.voice.queries.cached_counts import cache_count, select_community_path
 from mulin.apps.voice.queries.matters import build_state_condition, compute_week_end
 from mulin.apps.voice.rules.matter import LIVE
 from mulin.apps.voice.rules.month import Month

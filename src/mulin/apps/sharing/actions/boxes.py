@@ -9,8 +9,8 @@ from django.db import transaction
 from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
-from mulin.apps.sharing.actions.setup import allocate_barcodes, station_transaction
-from mulin.apps.sharing.actions.waiting import assign_copies_of_items
+from mulin.apps.sharing.actions.stations import allocate_barcodes, station_transaction
+from mulin.apps.sharing.actions.waiting_list import assign_copies_of_items
 from mulin.apps.sharing.models import WAITING_STATES, Box, Copy, ItemKind, Loan, Station
 from mulin.apps.sharing.queries.catalogue import is_taken
 from mulin.apps.sharing.queries.stations import require_station_keeper

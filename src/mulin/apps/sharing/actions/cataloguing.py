@@ -13,8 +13,8 @@ from django.db.models import Q
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.sharing.actions.setup import allocate_barcodes, station_transaction
-from mulin.apps.sharing.actions.waiting import (
+from mulin.apps.sharing.actions.stations import allocate_barcodes, station_transaction
+from mulin.apps.sharing.actions.waiting_list import (
     assign_copies_of_items,
     assign_free_copies,
     lock_item,
@@ -23,10 +23,10 @@ from mulin.apps.sharing.actions.waiting import (
 from mulin.apps.sharing.models import OPEN_STATES, Copy, Item, ItemKind, Loan, Station
 from mulin.apps.sharing.queries.catalogue import ITEM, build_item_search_text
 from mulin.apps.sharing.queries.stations import list_managed_stations, require_station_keeper
-from mulin.apps.sharing.rules.classes import compute_shelf_key
+from mulin.apps.sharing.rules.call_numbers import compute_shelf_key
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Facility
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.records import attachments, idempotency, search
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment

@@ -9,9 +9,9 @@ from django.db import transaction
 from django.db.models import Q
 from django.utils.translation import gettext as _
 
-from mulin.apps.sharing.actions import notices, reminding
-from mulin.apps.sharing.actions.setup import station_transaction
-from mulin.apps.sharing.actions.waiting import (
+from mulin.apps.sharing.actions import notices, reminders
+from mulin.apps.sharing.actions.stations import station_transaction
+from mulin.apps.sharing.actions.waiting_list import (
     assign_free_copies,
     build_loan_request,
     close_loan,
@@ -22,11 +22,11 @@ from mulin.apps.sharing.actions.waiting import (
 from mulin.apps.sharing.models import OPEN_STATES, WAITING_STATES, Copy, Item, ItemKind, Loan, Station
 from mulin.apps.sharing.queries import loans
 from mulin.apps.sharing.queries.stations import get_lending_terms, require_station_keeper
-from mulin.apps.sharing.rules.terms import LendingTerms, count_spare_copies, get_requested_span
+from mulin.apps.sharing.rules.lending_terms import LendingTerms, count_spare_copies, get_requested_span
 from mulin.core.gate import Viewer
 from mulin.core.notifications.deadlines import TimeAllowance, compute_response_deadline, get_last_day_of_deadline
 from mulin.core.people.models import Person
-from mulin.core.places.normal import collapse_whitespace
+from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.open_days import OpenDays
 from mulin.core.records import attachments
 from mulin.core.records.days import end_of_day, start_of_day, to_local_date
@@ -96,7 +96,7 @@ def _end_loan(loan: Loan, now: datetime) -> None:
         loan.save()
     else:
         close_loan(loan, State.BACK, now)
-    reminding.withdraw_loan_reminder(loan, now)
+    reminders.withdraw_loan_reminder(loan, now)
 
 
 def return_copy(*, copy: Copy, station: Station, by: Viewer, now: datetime) -> ReturnResult:
@@ -295,7 +295,7 @@ def _try_renewal(loan: Loan, now: datetime, *, anyway: bool) -> list[str]:
             against.append(_("后面已经答应借给别人了。"))
     if against and not anyway:
         return against
-    reminding.withdraw_loan_reminder(loan, now)
+    reminders.withdraw_loan_reminder(loan, now)
     loan.due_on, loan.renewals, loan.overruled = due, loan.renewals + 1, loan.overruled or bool(against)
     loan.ends_at, loan.reminder = None if item.is_book else end_of_day(last), Loan.Reminder.NONE
     loan.save()
@@ -357,5 +357,5 @@ def mark_loan_lost(*, loan: Loan, by: Viewer, now: datetime) -> None:
         if loan.state == State.OUT:
             Copy.objects.filter(pk=loan.copy_id or 0).update(state=Copy.State.LOST, box=None)
             close_loan(loan, State.LOST, now)
-            reminding.withdraw_loan_reminder(loan, now)
+            reminders.withdraw_loan_reminder(loan, now)
             recheck_item_reservations(loan.item, now)

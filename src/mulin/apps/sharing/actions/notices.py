@@ -12,9 +12,9 @@ from django.utils.translation import override
 from mulin.apps.sharing.actions.date_notices import notify_reserved_days
 from mulin.apps.sharing.models import Loan
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.language import format_short_date
-from mulin.core.notifications import personal
-from mulin.core.notifications.short_forms import ShortMessage
+from mulin.core.i18n.language import format_short_date
+from mulin.core.notifications import private_notices
+from mulin.core.notifications.template_fields import ShortMessage
 from mulin.core.records.days import to_local_date
 
 WILL_BE_DELIVERED = _("您等的书在%(station)s留好了，社区找一位邻居给您送去。")
@@ -30,12 +30,12 @@ CLOSED = _("这处场地那时候已经不开了，请另找一处。")
 
 def format_loan_reference(loan: Loan) -> str:
     """Return the reference under which notifications about a loan request are stored."""
-    return personal.format_arrangement_reference("JY", loan.series)
+    return private_notices.format_arrangement_reference("JY", loan.series)
 
 
 def withdraw_loan_notices(loan: Loan, now: datetime) -> None:
     """Withdraw the unsent messages about a loan request, which are no longer true."""
-    personal.withdraw_pending_notes([format_loan_reference(loan)], now=now)
+    private_notices.withdraw_pending_notes([format_loan_reference(loan)], now=now)
 
 
 def notify_borrower(loan: Loan, text: str | Promise, now: datetime, *, by: Viewer = SYSTEM) -> None:
@@ -65,7 +65,7 @@ def notify_borrower(loan: Loan, text: str | Promise, now: datetime, *, by: Viewe
             else ""
         )
         short = ShortMessage(news, title=loan.station.facility.name) if news else None
-        note = personal.PersonalNote(
+        note = private_notices.PersonalNote(
             loan.person, format_loan_reference(loan), str(text) % facts, short=short, link=reverse("sharing:mine")
         )
-        personal.queue_personal_notes([note], by=by, now=now)
+        private_notices.queue_personal_notes([note], by=by, now=now)

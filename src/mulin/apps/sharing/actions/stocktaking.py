@@ -9,10 +9,10 @@ from django.db import transaction
 from django.utils.translation import gettext as _
 
 from mulin.apps.sharing.actions.lending import return_copy
-from mulin.apps.sharing.actions.setup import station_transaction
-from mulin.apps.sharing.actions.waiting import assign_copies_of_items
+from mulin.apps.sharing.actions.stations import station_transaction
+from mulin.apps.sharing.actions.waiting_list import assign_copies_of_items
 from mulin.apps.sharing.models import Copy, Loan, Sighting, Station, Stocktake
-from mulin.apps.sharing.queries import scanning, stock
+from mulin.apps.sharing.queries import scanning, stocktaking
 from mulin.apps.sharing.queries.stations import require_station_keeper
 from mulin.apps.sharing.rules import codes
 from mulin.core.gate import Viewer
@@ -24,7 +24,7 @@ ASTRAY = (Copy.State.LOST, Copy.State.TRAVELLING)
 def _lock_running_stocktake(station: Station) -> Stocktake | None:
     """Lock the station and return its running stocktake, so that two people scanning write in turn."""
     Station.objects.select_for_update(no_key=True).get(pk=station.pk)
-    return stock.find_running_stocktake(station)
+    return stocktaking.find_running_stocktake(station)
 
 
 def record_stocktake_scans(*, station: Station, scans: Sequence[str], by: Viewer, now: datetime) -> list[Copy]:
@@ -68,7 +68,7 @@ def finish_stocktake(*, station: Station, by: Viewer, now: datetime, write_off: 
         stocktake = _lock_running_stocktake(station)
         if stocktake is None:
             raise Refusal(_("现在没有在盘点。"))
-        missing = stock.list_missing_copies(stocktake).order_by()
+        missing = stocktaking.list_missing_copies(stocktake).order_by()
         stocktake.seen, stocktake.missing = stocktake.sightings.exclude(copy=None).count(), missing.count()
         if write_off:
             require(stocktake.missing <= stocktake.seen, _("没扫到的比扫到的还多，像是还没有盘完，不能都记为丢了。"))

@@ -20,22 +20,22 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.sharing.actions import cataloguing
 from mulin.apps.sharing.actions.cataloguing import ItemDetails, get_item_details
-from mulin.apps.sharing.desk.frame import build_counter_link, build_station_pdf_link
+from mulin.apps.sharing.desk.links import build_counter_link, build_station_pdf_link
 from mulin.apps.sharing.desk.loan_list import build_loan_state_cell
 from mulin.apps.sharing.forms import COPY_STATES, CopyForm, ItemForm, LabelsForm, ScanForm
 from mulin.apps.sharing.models import Copy, Item, ItemKind, Loan, Station
 from mulin.apps.sharing.queries import catalogue, scanning, stations
 from mulin.apps.sharing.rules import codes
-from mulin.apps.sharing.rules.classes import CLASSES
+from mulin.apps.sharing.rules.call_numbers import CLASSES
 from mulin.core import gate
-from mulin.core.exports import NOBODY
-from mulin.core.fields import TokenField
-from mulin.core.notifications.setback_desk import add_dependency_check
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.forms.fields import TokenField
+from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.places import bookings
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require
-from mulin.core.submit import get_form_status_code, refusal_as_form_error
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 from mulin.core.workbench import (
     Action,
     Cell,

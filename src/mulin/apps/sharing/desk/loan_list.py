@@ -15,16 +15,16 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
 from mulin.apps.sharing.actions import lending
-from mulin.apps.sharing.desk.frame import build_counter_link, build_station_pdf_link
+from mulin.apps.sharing.desk.links import build_counter_link, build_station_pdf_link
 from mulin.apps.sharing.models import ItemKind, Loan
 from mulin.apps.sharing.queries import loans, stations
 from mulin.core import gate
-from mulin.core.exports import Disclosure
-from mulin.core.language import format_short_date
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.people.calling import build_call_cell
+from mulin.core.exports.disclosure import Disclosure
+from mulin.core.i18n.language import format_short_date
+from mulin.core.people.call_button import build_call_cell
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import catch_refusal
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
     BulkAction,

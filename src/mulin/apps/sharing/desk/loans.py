@@ -15,21 +15,21 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
-from mulin.apps.sharing.actions import lending, reserving, waiting
+from mulin.apps.sharing.actions import lending, reservations, waiting_list
 from mulin.apps.sharing.desk.loan_list import build_loan_state_cell
 from mulin.apps.sharing.forms import DeclineReasonForm, HandOverForm, RenewalForm, ReturnConditionForm
 from mulin.apps.sharing.models import WAITING_STATES, Copy, ItemKind, Loan
 from mulin.apps.sharing.queries import loans, scanning
-from mulin.apps.sharing.rules.terms import get_requested_span
+from mulin.apps.sharing.rules.lending_terms import get_requested_span
 from mulin.core import gate, storage
-from mulin.core.exports import Disclosure, iter_column_uuids, mark_as_download
-from mulin.core.language import format_short_date
-from mulin.core.notifications.setback_desk import add_dependency_check
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.exports.disclosure import Disclosure, iter_column_uuids, mark_as_download
+from mulin.core.i18n.language import format_short_date
+from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.places.queries import get_community_title
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
-from mulin.core.submit import refusal_as_message
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import Action, Link, Record, TimelineItem, build_due_cell, choose_base_template, serve_record
 
 State = Loan.State
@@ -41,7 +41,7 @@ def _format_loan_days(rows: list[Loan]) -> dict[str, str]:
 
 
 def _approve_and_report(request: Request, loan: Loan, now: datetime) -> None:
-    done = reserving.approve_reservation(loan=loan, by=request.viewer, now=now)
+    done = reservations.approve_reservation(loan=loan, by=request.viewer, now=now)
     if done.given:
         messages.success(request, _("已同意：%(days)s。") % _format_loan_days(done.given))
     if done.taken:
@@ -59,14 +59,14 @@ def _handle_borrower_button(request: Request, loan: Loan, now: datetime) -> None
                 due = lending.renew_loan(anyway=do == "renew_anyway", **how).due_on
                 said = _("可以借到%(day)s。") % {"day": format_short_date(due)}
             case "fetch":
-                waiting.request_home_collection(**how)
+                waiting_list.request_home_collection(**how)
                 said = _("记下了。社区找一位邻居上门来取。")
             case "give_up" | "give_up_all" as do:
-                waiting.cancel_loan_request(whole=do == "give_up_all", **how)
+                waiting_list.cancel_loan_request(whole=do == "give_up_all", **how)
                 said = _("取消了。")
             case "confirm":
                 said = _("好的。%(day)s以前请再说一声。") % {
-                    "day": format_short_date(reserving.confirm_weekly_reservation(**how))
+                    "day": format_short_date(reservations.confirm_weekly_reservation(**how))
                 }
             case _:
                 raise Refusal(_("请选要做什么。"))
@@ -121,7 +121,7 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
     waits, dated, behalf = loan.state in WAITING_STATES, not loan.item.is_book, _("代借用人办理")
 
     def confirm(_form: object) -> None:
-        day = format_short_date(reserving.confirm_weekly_reservation(**how))
+        day = format_short_date(reservations.confirm_weekly_reservation(**how))
         messages.success(request, _("已确认，下次确认不晚于%(day)s。") % {"day": day})
 
     return {
@@ -143,7 +143,7 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
         ),
         "decline": Action(
             _("不同意借用"),
-            lambda form: reserving.decline_reservation(**form.cleaned_data, **how),
+            lambda form: reservations.decline_reservation(**form.cleaned_data, **how),
             DeclineReasonForm,
             offered=waits and dated,
             note=_("借用人会收到通知，并看到原因。"),
@@ -160,7 +160,7 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
         ),
         "give_up": Action(
             _("取消本次预约"),
-            lambda _form: waiting.cancel_loan_request(whole=False, **how),
+            lambda _form: waiting_list.cancel_loan_request(whole=False, **how),
             offered=waits,
             icon="x",
             group=behalf,
@@ -168,7 +168,7 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
         ),
         "give_up_all": Action(
             _("取消全部预约"),
-            lambda _form: waiting.cancel_loan_request(whole=True, **how),
+            lambda _form: waiting_list.cancel_loan_request(whole=True, **how),
             offered=waits and weekly,
             icon="x",
             group=behalf,
@@ -209,7 +209,7 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
         ),  # older pages post it
         "fetch": Action(
             _("安排上门取书"),
-            lambda _form: waiting.request_home_collection(**how),
+            lambda _form: waiting_list.request_home_collection(**how),
             offered=out and loan.item.is_book,
             icon="house",
             note=_("生成一条互助需求，由社区安排志愿者上门。"),

@@ -17,23 +17,23 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.sharing import paper
-from mulin.apps.sharing.actions import setup
-from mulin.apps.sharing.desk.frame import build_counter_link
-from mulin.apps.sharing.desk.line import find_scanned_reader
+from mulin.apps.sharing.actions import stations as stations_actions
+from mulin.apps.sharing.desk.counter import find_scanned_reader
+from mulin.apps.sharing.desk.links import build_counter_link
 from mulin.apps.sharing.forms import LabelsForm, LendingRuleForm, StationForm
 from mulin.apps.sharing.models import Copy, Loan, Station
-from mulin.apps.sharing.queries import scanning, stations, stock
+from mulin.apps.sharing.queries import scanning, stations, stocktaking
 from mulin.apps.sharing.queries.catalogue import GONE_STATES
 from mulin.apps.sharing.queries.loans import JOINS
 from mulin.core import gate
-from mulin.core.access import naming
+from mulin.core.access import actor_names
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.groups.queries import list_office_holders
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.refusals import Refusal, require
-from mulin.core.submit import refusal_as_message
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import (
     Action,
     ActionSubject,
@@ -62,7 +62,7 @@ def set_up_station(request: Request) -> HttpResponse:
     action = Action(
         _("开设借用点"),
         lambda form: reverse(
-            "sharing:add", args=[setup.open_lending_station(by=viewer, now=now, **form.cleaned_data).uuid]
+            "sharing:add", args=[stations_actions.open_lending_station(by=viewer, now=now, **form.cleaned_data).uuid]
         ),
         build_form,
         note=_("借用点和管理组织会公开。已开设的再选一次，就是更换管理组织。"),
@@ -92,7 +92,7 @@ def _build_rule_action(viewer: Viewer, station: Station, now: datetime) -> Actio
         code = data.pop("barcode")
         items = {copy.item for copy in scanning.find_copies_by_code(code, station)}
         require(not code or len(items) == 1, _("这些条码不认识，或者不止一件：%(codes)s") % {"codes": code})
-        setup.set_lending_rule(station=station, item=next(iter(items), None), by=viewer, now=now, **data)
+        stations_actions.set_lending_rule(station=station, item=next(iter(items), None), by=viewer, now=now, **data)
 
     note = _("规则记入公开台账，从生效日期起适用。")
     return Action(_("新增借用规则"), set_rule, build_form, note=note, icon="plus")
@@ -100,7 +100,7 @@ def _build_rule_action(viewer: Viewer, station: Station, now: datetime) -> Actio
 
 def _list_rule_history(station: Station) -> list[TimelineItem]:
     rows = list(stations.list_station_rules(station).select_related("item")[:20])
-    names = naming.get_public_actor_names(rule.set_by for rule in rows)
+    names = actor_names.get_public_actor_names(rule.set_by for rule in rows)
     return [
         TimelineItem(
             rule.starts_on,
@@ -172,7 +172,7 @@ def download_station_pdf(request: Request, uuid: UUID, what: str) -> HttpRespons
             return paper.render_new_books_poster(station, request.build_absolute_uri(reverse("sharing:catalogue")), now)
         if what == "labels":
             return _serve_labels_pdf(request, station)
-        if what == "missing" and (running := stock.find_running_stocktake(station)):
+        if what == "missing" and (running := stocktaking.find_running_stocktake(station)):
             return paper.render_missing_copies(running, now)
         if what == "slip":
             reader = find_scanned_reader(request, timedelta(minutes=30))

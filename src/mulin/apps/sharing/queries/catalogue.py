@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.sharing.models import HOLDING_STATES, Copy, Item, ItemKind, Loan, Station
 from mulin.apps.sharing.rules import codes
-from mulin.apps.sharing.rules.classes import compute_shelf_key
+from mulin.apps.sharing.rules.call_numbers import compute_shelf_key
 from mulin.core.records import search
 
 ITEM = "item"

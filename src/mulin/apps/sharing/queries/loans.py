@@ -20,9 +20,9 @@ from mulin.apps.sharing.models import (
     Station,
     Turn,
 )
-from mulin.apps.sharing.rules.terms import get_blocked_span, get_requested_span, overlaps_period
+from mulin.apps.sharing.rules.lending_terms import get_blocked_span, get_requested_span, overlaps_period
 from mulin.core.places.bookings import Booking
-from mulin.core.records.definitions import MonthRange
+from mulin.core.records.indicator_definitions import MonthRange
 
 State = Loan.State
 TurnCounts = Counter[tuple[str, int | None]]

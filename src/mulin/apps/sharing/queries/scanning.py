@@ -17,7 +17,7 @@ from mulin.core.gate import Grant, Viewer
 from mulin.core.people import queries as people
 from mulin.core.people import search
 from mulin.core.people.models import Person
-from mulin.core.places.normal import build_name_key, collapse_whitespace
+from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.places.queries import find_subdistrict
 from mulin.core.records import qr_reading
 from mulin.core.refusals import Refusal, require

@@ -7,9 +7,9 @@ from functools import lru_cache
 
 from django.utils.translation import gettext as _
 
-from mulin.core.places.normal import collapse_whitespace
+from mulin.core.parsing import convert_chinese_numerals, normalize_input
+from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.refusals import Refusal, require
-from mulin.core.typed import convert_chinese_numerals, normalize_input
 
 LONGEST = 40
 _BARCODE = re.compile(r"[0-9A-Z._/+$%]{3,40}")

@@ -22,12 +22,12 @@ from mulin.apps.sheets.actions.fills import (
 )
 from mulin.apps.sheets.models import Answer, Collection, Fill
 from mulin.apps.sheets.policies import COLLECT_PERMISSION
-from mulin.apps.sheets.queries import counting, files
+from mulin.apps.sheets.queries import count_tables, files
 from mulin.apps.sheets.queries.fills import list_people_in_fill
-from mulin.apps.sheets.queries.items import RowSubject, get_period_start
-from mulin.apps.sheets.queries.opening import OpenForm, parse_form_file
+from mulin.apps.sheets.queries.form_loading import OpenForm, parse_form_file
 from mulin.apps.sheets.queries.plan import CellFormatter, FillPlan, PlannedRow
-from mulin.apps.sheets.queries.planning import build_fill_plan
+from mulin.apps.sheets.queries.plan_builders import build_fill_plan
+from mulin.apps.sheets.queries.row_subjects import RowSubject, get_period_start
 from mulin.apps.sheets.rules.setup import HOUSEHOLD_SERIAL, TYPED, FormSetup, RowMode
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -45,10 +45,11 @@ def _require_mergeable_form(fill: Fill, opened: OpenForm, plan: FillPlan) -> Non
     require(opened.setup.mode != RowMode.ONE, _("一人一张的表不能合并，不能下发。"))
     require(not plan.refusal, plan.refusal)
     if opened.setup.mode == RowMode.COUNTS:
-        counter = counting.ResidentCounter(opened)
+        counter = count_tables.ResidentCounter(opened)
         numbered = [slot for slot in opened.slots if re.search(r"第.+网格|网格\d", slot.label)]
         areas = [
-            {area.key for area in counting.list_area_conditions(counter.parse_slot_measure(slot))} for slot in numbered
+            {area.key for area in count_tables.list_area_conditions(counter.parse_slot_measure(slot))}
+            for slot in numbered
         ]
         said = _("各社区的网格不一样，印好网格名称的表不能合并。请把网格名称留空，由各社区填。")
         require(all("community" in keys for keys in areas), said)

@@ -14,14 +14,14 @@ from django.db import transaction
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.sheets import sealing
+from mulin.apps.sheets import encryption
 from mulin.apps.sheets.models import Fill, Listed, RememberedForm
-from mulin.apps.sheets.queries import files, proposing
+from mulin.apps.sheets.queries import files, initial_setup
 from mulin.apps.sheets.queries.fills import LISTS
-from mulin.apps.sheets.queries.items import list_withheld_slots
-from mulin.apps.sheets.queries.opening import FILL_PERMISSION, OpenForm, may_contain_personal_data, parse_form_file
+from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION, OpenForm, may_contain_personal_data, parse_form_file
 from mulin.apps.sheets.queries.plan import FillPlan
-from mulin.apps.sheets.queries.planning import build_fill_plan
+from mulin.apps.sheets.queries.plan_builders import build_fill_plan
+from mulin.apps.sheets.queries.row_subjects import list_withheld_slots
 from mulin.apps.sheets.rules.setup import (
     FormSetup,
     RowMode,
@@ -31,14 +31,14 @@ from mulin.apps.sheets.rules.setup import (
 )
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.people.handovers import log_data_handover
+from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
+from mulin.core.people.data_handovers import log_data_handover
 from mulin.core.people.models import Person
-from mulin.core.people.sensitive import split_into_batches
+from mulin.core.people.sensitive_reads import split_into_batches
 from mulin.core.places.models import Place
-from mulin.core.places.normal import collapse_whitespace
+from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import catch_refusal, require
-from mulin.core.typed.identity_numbers import mask_identity_numbers_in_text
 from mulin.engines.workbook import empty_form
 
 
@@ -58,7 +58,7 @@ def _parse_uploaded_form(upload: Upload, place: Place, viewer: Viewer, now: date
     first = OpenForm(
         upload.data, parse_form_file(upload.data, setup, viewer), setup, place, to_local_date(now), viewer, now
     )
-    if first.layout is None or upload.head_row or proposing.find_remembered_form(first, ""):
+    if first.layout is None or upload.head_row or initial_setup.find_remembered_form(first, ""):
         return first
     stored = map(FormSetup.load, RememberedForm.objects.order_by("-saved_at", "-pk").values_list("setup", flat=True))
     for sheet, rows in dict.fromkeys((one.sheet, tuple(one.head_rows or ())) for one in stored):
@@ -66,7 +66,7 @@ def _parse_uploaded_form(upload: Upload, place: Place, viewer: Viewer, now: date
             with catch_refusal():
                 setup = FormSetup(sheet=sheet, head_rows=rows or None)
                 other = replace(first, form=parse_form_file(upload.data, setup, viewer), setup=setup)
-                if proposing.find_remembered_form(other, ""):
+                if initial_setup.find_remembered_form(other, ""):
                     return other
     return first
 
@@ -87,9 +87,9 @@ def _apply_remembered_setup(opened: OpenForm, form: RememberedForm, title: str, 
     if form.title_key != strip_dates_from_title(title):
         slots = setup.share().slots
         setup = replace(setup, slots=slots, query=None, wall=False, recipient="", purpose="", replace_rows=False)
-    titles = proposing.list_titles(opened, title)
-    query = setup.query if setup.query is not None else proposing.propose_resident_query(opened, *titles)
-    setup = replace(setup, query=query, wall=setup.wall or proposing.is_for_public_posting(opened, title))
+    titles = initial_setup.list_titles(opened, title)
+    query = setup.query if setup.query is not None else initial_setup.propose_resident_query(opened, *titles)
+    setup = replace(setup, query=query, wall=setup.wall or initial_setup.is_for_public_posting(opened, title))
     return replace(opened, setup=setup, form=parse_form_file(opened.data, setup, opened.viewer))
 
 
@@ -103,14 +103,14 @@ def start_form_fill(*, upload: Upload, place: Place, by: Viewer, now: datetime, 
     )
     stem = re.sub(r"^\d{1,3}[-_.、 ]", "", PurePosixPath(name).stem)
     title = (mask_identity_numbers_in_text(collapse_whitespace(opened.form.title)) or stem or name)[:120]
-    known = proposing.find_remembered_form(opened, title)
+    known = initial_setup.find_remembered_form(opened, title)
     form = known if known and known.title_key == strip_dates_from_title(title) else None
-    last = proposing.list_completed_fills(form, place).first()
+    last = initial_setup.list_completed_fills(form, place).first()
     if known:
         opened = _apply_remembered_setup(opened, known, title, last)
         setup = opened.setup
     else:
-        setup = proposing.propose_form_setup(opened, title)
+        setup = initial_setup.propose_form_setup(opened, title)
     sealed = may_contain_personal_data(upload.data, opened.form)
     require(upload.secret or not sealed, _("这个文件里可能有居民信息，请重新上传。"))
     return Fill.objects.create(
@@ -119,11 +119,11 @@ def start_form_fill(*, upload: Upload, place: Place, by: Viewer, now: datetime, 
         place_path=place.path,
         title=title,
         file_name=name,
-        file=sealing.encrypt_upload(upload.data, upload.secret) if sealed else upload.data,
+        file=encryption.encrypt_upload(upload.data, upload.secret) if sealed else upload.data,
         sealed=sealed,
         setup=setup.dump(),
         answers=json.dumps({"person": str(person)}) if person else "",
-        day=proposing.propose_date_after_fill(opened.form.day, last, now),
+        day=initial_setup.propose_date_after_fill(opened.form.day, last, now),
         made_by=by.ref,
         made_at=now,
     )

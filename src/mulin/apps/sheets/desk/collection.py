@@ -19,14 +19,14 @@ from mulin.apps.sheets.desk.lists import list_form_tabs
 from mulin.apps.sheets.forms.fills import DeadlineForm, HandOverForm, ReturnAnswerForm
 from mulin.apps.sheets.models import Answer, Collection
 from mulin.apps.sheets.policies import COLLECT_PERMISSION
-from mulin.apps.sheets.queries.opening import FILL_PERMISSION
+from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION
 from mulin.apps.sheets.rules.setup import FormSetup, RowMode
 from mulin.core import gate
-from mulin.core.access.naming import get_public_actor_names
+from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.parsing import parse_uuid
 from mulin.core.records.days import to_local_date
-from mulin.core.typed import parse_uuid
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
     Cell,

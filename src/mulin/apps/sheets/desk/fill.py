@@ -13,7 +13,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
-from mulin.apps.sheets import sealing
+from mulin.apps.sheets import encryption
 from mulin.apps.sheets.actions import collections, fills
 from mulin.apps.sheets.desk.preview import SHOWN_NAMES, FillPreview, describe_layout_doubts
 from mulin.apps.sheets.forms.fills import HandOverForm, PersonForm, ResidentSelectionForm, SendToCommunitiesForm
@@ -22,18 +22,18 @@ from mulin.apps.sheets.models import Answer, Fill
 from mulin.apps.sheets.policies import COLLECT_PERMISSION
 from mulin.apps.sheets.queries.files import Download
 from mulin.apps.sheets.queries.fills import compare_with_previous_list, open_stored_fill
-from mulin.apps.sheets.queries.opening import FILL_PERMISSION, OpenForm, parse_form_file
+from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION, OpenForm, parse_form_file
+from mulin.apps.sheets.queries.initial_setup import propose_form_setup
 from mulin.apps.sheets.queries.plan import FillPlan
-from mulin.apps.sheets.queries.planning import build_fill_plan
-from mulin.apps.sheets.queries.proposing import propose_form_setup
+from mulin.apps.sheets.queries.plan_builders import build_fill_plan
 from mulin.apps.sheets.rules.setup import BY_ROW, FormSetup, RowMode
 from mulin.core import gate
-from mulin.core.access.naming import get_public_actor_names
+from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.access.person_lookup import resolve_person_field
-from mulin.core.exports import NOBODY, Disclosure, mark_as_download
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.exports.disclosure import NOBODY, Disclosure, mark_as_download
 from mulin.core.places.models import Kind
 from mulin.core.places.queries import find_community_of_path
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, render_record, serve_record
 
 
@@ -284,7 +284,7 @@ def show_form_fill(request: Request, uuid: UUID) -> HttpResponse:
         template="sheets/fill.html",
         facts="sheets/fill_facts.html",
     )
-    opened = open_stored_fill(fill, request.viewer, timezone.now(), request.COOKIES.get(sealing.COOKIE, ""))
+    opened = open_stored_fill(fill, request.viewer, timezone.now(), request.COOKIES.get(encryption.COOKIE, ""))
     if opened is None:
         return _show_closed_fill(request, fill, record)
     shown = FillPage(request, fill, opened)

@@ -15,24 +15,24 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.sheets import sealing
+from mulin.apps.sheets import encryption
 from mulin.apps.sheets.actions.fills import Upload, delete_remembered_form, start_form_fill
 from mulin.apps.sheets.forms.fills import UploadForm
 from mulin.apps.sheets.forms.setup import MODES
 from mulin.apps.sheets.models import Fill, RememberedForm
-from mulin.apps.sheets.owed import list_unsubmitted_answers
-from mulin.apps.sheets.queries.opening import FILL_PERMISSION
+from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION
 from mulin.apps.sheets.rules.setup import FormSetup, RowMode
+from mulin.apps.sheets.tasks import list_unsubmitted_answers
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.parsing import parse_uuid
 from mulin.core.people.models import Person
 from mulin.core.people.record_desk import get_person_or_404
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_community_of_path, list_permitted_places
 from mulin.core.refusals import Refusal, require
-from mulin.core.submit import refusal_as_message
-from mulin.core.typed import parse_uuid
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import (
     Action,
     BulkAction,
@@ -60,7 +60,7 @@ def build_upload_action(request: Request, person: Person | None = None) -> Actio
     """Return the action that starts a fill from an uploaded form."""
 
     def run(form: UploadForm) -> HttpResponse:
-        file, secret = form.cleaned_data["file"], sealing.get_browser_secret(request)
+        file, secret = form.cleaned_data["file"], encryption.get_browser_secret(request)
         fill = start_form_fill(
             upload=Upload(file.name, file.read(), secret, form.cleaned_data["head_row"]),
             place=form.cleaned_data["place"],
@@ -68,7 +68,7 @@ def build_upload_action(request: Request, person: Person | None = None) -> Actio
             by=request.viewer,
             now=timezone.now(),
         )
-        return sealing.set_secret_cookie(redirect("sheets:fill", fill.uuid), secret)
+        return encryption.set_secret_cookie(redirect("sheets:fill", fill.uuid), secret)
 
     return Action(
         _("上传表格"),
@@ -185,7 +185,7 @@ def refill_remembered_form(request: Request, uuid: UUID) -> HttpResponse:
     person = get_person_or_404(viewer, parse_uuid(asked), FILL_PERMISSION) if asked else None
     with refusal_as_message(request, messages.WARNING):
         require(form.blank, _("这张表上次带着名单，没有保存。请上传新表，填法还记得。"))
-        secret = sealing.get_browser_secret(request)
+        secret = encryption.get_browser_secret(request)
         fill = start_form_fill(
             upload=Upload(form.file_name, bytes(form.blank), secret),
             place=_choose_fill_place(viewer, form, person),
@@ -193,7 +193,7 @@ def refill_remembered_form(request: Request, uuid: UUID) -> HttpResponse:
             by=viewer,
             now=timezone.now(),
         )
-        return sealing.set_secret_cookie(redirect("sheets:fill", fill.uuid), secret)
+        return encryption.set_secret_cookie(redirect("sheets:fill", fill.uuid), secret)
     return redirect("sheets:forms")
 
 

@@ -12,9 +12,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.sheets.forms.setup import format_slot_label
-from mulin.apps.sheets.queries import items, sources
+from mulin.apps.sheets.queries import row_subjects, sources
 from mulin.apps.sheets.queries.files import write_filled_file
-from mulin.apps.sheets.queries.opening import OpenForm
+from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.plan import CellFormatter, FillPlan, PlannedRow
 from mulin.apps.sheets.rules.setup import AS_LABELLED, BY_ROW, COUNT, EMPTY, FACT, SERIAL, TYPED, RowMode, Slot
 from mulin.core.people.access_log import log_person_access
@@ -96,9 +96,11 @@ class FillPreview:
         seen = [line.item for line in (*self.shown, *(one.line for one in self.differences))]
         if source := opened.source:
             subjects = {one for item in seen for one in item.people}
-            log_person_access(subjects, field=source.field, purpose=items.PURPOSE, viewer=opened.viewer, now=opened.now)
+            log_person_access(
+                subjects, field=source.field, purpose=row_subjects.PURPOSE, viewer=opened.viewer, now=opened.now
+            )
         elif people := list({item.person: None for item in seen if item.person}):
-            items.load_row_subjects(opened, people, log=True, whole=True)
+            row_subjects.load_row_subjects(opened, people, log=True, whole=True)
 
     @property
     def columns(self) -> list[Slot]:

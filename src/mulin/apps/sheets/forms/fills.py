@@ -12,10 +12,10 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.sheets.forms.setup import LAST_HEAD_ROW
-from mulin.apps.sheets.queries import items, sources
-from mulin.apps.sheets.queries.opening import FILL_PERMISSION, OpenForm
+from mulin.apps.sheets.queries import row_subjects, sources
+from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION, OpenForm
 from mulin.apps.sheets.rules.setup import FormSetup, RowMode
-from mulin.core.fields import DayField, TokenForm, WholeNumberField
+from mulin.core.forms.fields import DayField, TokenForm, WholeNumberField
 from mulin.core.gate import Viewer
 from mulin.core.people.facts import Condition, FactType, Selection
 from mulin.core.people.facts.criteria import parse_number_range
@@ -105,7 +105,7 @@ class ResidentSelectionForm(forms.Form):
         super().__init__(*args, **kwargs)
         self.opened, setup = opened, opened.setup
         self.initial = {"day": opened.day, "wall": setup.wall, "replace_rows": setup.replace_rows}
-        self.initial |= {"first_day": items.get_period_start(opened), "place": opened.place.path}
+        self.initial |= {"first_day": row_subjects.get_period_start(opened), "place": opened.place.path}
         wanted = {"day"} | ({"first_day"} if setup.mode == RowMode.SOURCE else set())
         wanted |= {"wall"} if setup.mode not in {RowMode.COUNTS, RowMode.ONE} else set()
         wanted |= {"replace_rows"} if opened.came_filled else set()

@@ -12,16 +12,16 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.sheets.queries import sources
+from mulin.apps.sheets.queries.form_loading import OpenForm, has_identity_number
 from mulin.apps.sheets.queries.matching import NOBODY
-from mulin.apps.sheets.queries.opening import OpenForm, has_identity_number
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.rules.setup import BY_ROW, EMPTY, TYPED, FormSetup, RowMode, Slot, SlotAssignment
-from mulin.apps.sheets.rules.spellings import Word, find_matching_choice
-from mulin.core import row_sources
-from mulin.core.fields import WholeNumberField
+from mulin.apps.sheets.rules.value_formats import Word, find_matching_choice
+from mulin.core.exports import row_sources
+from mulin.core.forms.fields import WholeNumberField
+from mulin.core.parsing import normalize_input
 from mulin.core.people.models import Person
-from mulin.core.places.normal import collapse_whitespace
-from mulin.core.typed import normalize_input
+from mulin.core.places.normalization import collapse_whitespace
 
 LAST_HEAD_ROW = 200
 ROWS_AT_ONCE = 50

@@ -10,7 +10,7 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.sheets.queries.opening import REFUSALS, OpenForm
+from mulin.apps.sheets.queries.form_loading import REFUSALS, OpenForm
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.rules.setup import SERIAL
 from mulin.core.refusals import Refusal

@@ -8,12 +8,12 @@ from datetime import datetime, timedelta
 
 from django.db.models import Q
 
-from mulin.apps.sheets import sealing
+from mulin.apps.sheets import encryption
 from mulin.apps.sheets.models import Fill
-from mulin.apps.sheets.queries.items import PURPOSE, sort_in_roll_order
-from mulin.apps.sheets.queries.opening import OpenForm, parse_form_file
+from mulin.apps.sheets.queries.form_loading import OpenForm, parse_form_file
+from mulin.apps.sheets.queries.initial_setup import list_completed_fills
 from mulin.apps.sheets.queries.plan import FillPlan
-from mulin.apps.sheets.queries.proposing import list_completed_fills
+from mulin.apps.sheets.queries.row_subjects import PURPOSE, sort_in_roll_order
 from mulin.apps.sheets.rules.setup import FormSetup, RowMode
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -31,7 +31,7 @@ def open_stored_fill(fill: Fill, viewer: Viewer, now: datetime, secret: str = ""
     if not gate.has_permission(viewer, "change", fill) or now - fill.made_at >= OPEN_FOR:
         return None
     data = bytes(fill.file)
-    if not (data := sealing.decrypt_upload(data, secret) if fill.sealed and data else data):
+    if not (data := encryption.decrypt_upload(data, secret) if fill.sealed and data else data):
         return None
     setup, answers = FormSetup.load(fill.setup), json.loads(fill.answers or "{}")
     return OpenForm(data, parse_form_file(data, setup, viewer), setup, fill.place, fill.day, viewer, now, answers)

@@ -9,16 +9,16 @@ from decimal import Decimal
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.sheets.queries.opening import OpenForm
+from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.rules.setup import FACT, Slot
-from mulin.apps.sheets.rules.spellings import is_masked, is_same_address, matches_masked_text
+from mulin.apps.sheets.rules.value_formats import is_masked, is_same_address, matches_masked_text
 from mulin.core import gate
+from mulin.core.parsing import identity_numbers
 from mulin.core.people import facts
 from mulin.core.people.identity_numbers import find_people_by_identity_numbers
 from mulin.core.people.models import Person
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import catch_refusal
-from mulin.core.typed import identity_numbers
 from mulin.engines.workbook import Row
 
 NOBODY = "nobody"  # the answer that a row means none of the candidates

@@ -8,18 +8,18 @@ from dataclasses import dataclass, field
 from datetime import date
 from uuid import UUID
 
-from mulin.apps.sheets.queries.counting import CountCell
-from mulin.apps.sheets.queries.items import RowSubject, get_fact_word, list_withheld_slots
+from mulin.apps.sheets.queries.count_tables import CountCell
+from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.matching import RowMatch
-from mulin.apps.sheets.queries.opening import OpenForm
-from mulin.apps.sheets.rules import spellings
+from mulin.apps.sheets.queries.row_subjects import RowSubject, get_fact_word, list_withheld_slots
+from mulin.apps.sheets.rules import value_formats
 from mulin.apps.sheets.rules.headings import DAY_PARTS
 from mulin.apps.sheets.rules.labels import find_age_band
 from mulin.apps.sheets.rules.setup import FACT, IS, MARKS, PLACE, TODAY, TYPED, Slot
-from mulin.apps.sheets.rules.spellings import FormattedValue, NotRecorded, Value, Word, WrittenValue
+from mulin.apps.sheets.rules.value_formats import FormattedValue, NotRecorded, Value, Word, WrittenValue
+from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
 from mulin.core.people.facts import FactType, SelectionCount
 from mulin.core.records.days import to_local_date
-from mulin.core.typed.identity_numbers import mask_identity_numbers_in_text
 
 HIDDEN_ON_PAGES = frozenset({"id_number", "phone"})
 HIDDEN_ON_WALLS = HIDDEN_ON_PAGES | {"address", "hukou_address", "door", "birth_date", "birthday"}
@@ -98,7 +98,7 @@ class CellFormatter:
         assignment = self.opened.setup.get(slot)
         if assignment.source == TYPED:
             boxes = slot.blank is not None and slot.blank.kind == "boxes"
-            return [assignment.text] if boxes else spellings.parse_typed_cell_value(assignment.text)
+            return [assignment.text] if boxes else value_formats.parse_typed_cell_value(assignment.text)
         constants: dict[str, WrittenValue] = {TODAY: to_local_date(self.opened.now), PLACE: self.opened.place.name}
         return constants.get(assignment.source)
 
@@ -114,7 +114,7 @@ class CellFormatter:
             return self.get_constant_value(slot)
         value, fact = item.values.get(assignment.source), self.opened.catalogue.get(assignment.fact)
         if self.opened.setup.wall and assignment.fact in (self.private if self.opened.source else HIDDEN_ON_WALLS):
-            value = spellings.mask_personal_value(assignment.fact, value)
+            value = value_formats.mask_personal_value(assignment.fact, value)
         if assignment.source == FACT + "age" and isinstance(value, int) and slot.choices:
             value = find_age_band(value, slot.choices) or value
         if isinstance(value, NotRecorded):
@@ -127,7 +127,7 @@ class CellFormatter:
         if self.opened.source and isinstance(value, str) and slot.choices and not self._is_private_column(slot):
             value = Word(value)
         title = get_fact_word(fact).label if fact and is_yes_no else ""
-        spelt = spellings.format_value_for_slot(
+        spelt = value_formats.format_value_for_slot(
             _strip_printed_suffix(value, slot), slot, assignment, title=title, notes=self.notes
         )
         if report:
@@ -155,8 +155,8 @@ class CellFormatter:
         """Mask a value for the web page; identity and phone numbers appear in full only in the file."""
         key = self.opened.setup.slots[slot.key].fact if slot.key in self.opened.setup.slots else ""
         hidden = key in (self.private if self.opened.source else HIDDEN_ON_PAGES)
-        if hidden and isinstance(value, str | date) and not spellings.is_masked(str(value)):
-            return spellings.mask_personal_value(key, value)
+        if hidden and isinstance(value, str | date) and not value_formats.is_masked(str(value)):
+            return value_formats.mask_personal_value(key, value)
         return mask_identity_numbers_in_text(value) if isinstance(value, str) else value
 
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
-from mulin.apps.sheets.queries.counting import HOUSEHOLDS, ResidentCounter
-from mulin.apps.sheets.queries.opening import OpenForm
+from mulin.apps.sheets.queries.count_tables import HOUSEHOLDS, ResidentCounter
+from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.rules import setup as sources
 from mulin.apps.sheets.rules.labels import Measure
 from mulin.apps.sheets.rules.setup import RowMode, Slot

@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable, Iterable, Sequence
 
 from mulin.apps.sheets.rules.setup import EMPTY, FACT, HEAD, HOUSEHOLD_SERIAL, MARKS, SERIAL, RowMode, Slot
-from mulin.core.row_sources import RowSource
+from mulin.core.exports.row_sources import RowSource
 
 FindFact = Callable[[str], str]  # the key of the fact that a heading names, or ""
 # Facts that anybody named in a row may have, so that the heading alone does not say whose they are

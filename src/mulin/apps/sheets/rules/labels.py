@@ -7,10 +7,10 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from mulin.apps.sheets.rules.setup import strip_dates_from_title
+from mulin.core.parsing import normalize_input
+from mulin.core.parsing.numerals import convert_chinese_numerals
 from mulin.core.people.facts import Condition, Fact, FactType
 from mulin.core.people.facts.criteria import parse_number_range
-from mulin.core.typed import normalize_input
-from mulin.core.typed.numerals import convert_chinese_numerals
 
 _YEARS = "(?:周岁|岁)"
 _INCLUDED = r"(?:\(含\d*(?:周岁|岁)?\))?"

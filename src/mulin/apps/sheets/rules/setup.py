@@ -11,13 +11,13 @@ from dataclasses import asdict, dataclass, field, replace
 from enum import StrEnum
 from typing import Any
 
-from mulin.core.typed import normalize_input
-from mulin.core.typed.identity_numbers import mask_identity_numbers_in_text
+from mulin.core.parsing import normalize_input
+from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
 from mulin.engines.workbook import Blank, Column, Document, Layout, Row
 
 
 class RowMode(StrEnum):
-    """The meaning of one row in a form. For `SOURCE`, `FormSetup.source` names a source of `core.row_sources`."""
+    """The meaning of one row in a form. For `SOURCE`, `FormSetup.source` names a source of `core.exports.row_sources`."""
 
     PEOPLE = "people"
     HOUSEHOLDS = "households"

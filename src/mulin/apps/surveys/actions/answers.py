@@ -17,17 +17,17 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin import canon
-from mulin.apps.surveys.actions.running import require_survey_state
+from mulin.apps.surveys.actions.lifecycle import require_survey_state
 from mulin.apps.surveys.models import CountingUnit, Invitation, Survey, SurveyAnswer, SurveyWords
 from mulin.apps.surveys.queries import surveys as asking
 from mulin.apps.surveys.rules import codes
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.voice.actions import intake
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.apps.voice.actions.slips import Receipt
+from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.models import Channel, VoiceKind
 from mulin.core.gate import ANONYMOUS, Viewer
-from mulin.core.language import format_short_date
+from mulin.core.i18n.language import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path

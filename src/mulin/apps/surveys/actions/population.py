@@ -11,7 +11,7 @@ from django.db import transaction
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.surveys.actions.running import RUN_SURVEY_PERMISSION
+from mulin.apps.surveys.actions.lifecycle import RUN_SURVEY_PERMISSION
 from mulin.apps.surveys.models import CountingUnit, PopulationFigure
 from mulin.apps.surveys.rules import questions as rules
 from mulin.core.gate import Viewer

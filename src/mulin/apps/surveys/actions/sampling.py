@@ -11,12 +11,12 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin import canon
-from mulin.apps.surveys.actions.running import compute_text_sha256, lock_survey, require_survey_state
+from mulin.apps.surveys.actions.lifecycle import compute_text_sha256, lock_survey, require_survey_state
 from mulin.apps.surveys.models import Invitation, Survey
-from mulin.apps.surveys.queries import frame as frames
+from mulin.apps.surveys.queries import sampling_frame as frames
 from mulin.apps.surveys.rules import codes
 from mulin.core.gate import Viewer
-from mulin.core.language import format_short_date
+from mulin.core.i18n.language import format_short_date
 from mulin.core.places.models import Place
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Day

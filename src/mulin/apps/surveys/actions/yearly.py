@@ -7,11 +7,11 @@ from datetime import datetime, timedelta
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.surveys.actions import running
+from mulin.apps.surveys.actions import lifecycle
 from mulin.apps.surveys.models import CountingUnit, Survey
 from mulin.apps.surveys.rules import yearly
 from mulin.core.gate import Viewer
-from mulin.core.language import format_short_date
+from mulin.core.i18n.language import format_short_date
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict
 from mulin.core.records.days import to_local_date
@@ -26,7 +26,7 @@ SURVEY_DURATION = timedelta(days=21)
 def prepare_yearly_survey(*, by: Viewer, now: datetime) -> Survey:
     """Create this year's survey as a draft, or return the one that is in preparation or running."""
     place, today = find_subdistrict(), to_local_date(now)
-    if place is None or not by.can(running.RUN_SURVEY_PERMISSION, place.path):
+    if place is None or not by.can(lifecycle.RUN_SURVEY_PERMISSION, place.path):
         raise Http404
     with write_to_register(by=by, now=now):
         # Lock the sub-district's row, so that two requests cannot both create this year's survey.
@@ -38,11 +38,11 @@ def prepare_yearly_survey(*, by: Viewer, now: datetime) -> Survey:
             day = format_short_date(to_local_date(last.opened_at + MIN_INTERVAL), today)
             raise Refusal(_("这份问卷一年问一次，%(day)s以后才能再问。") % {"day": day})
         first = today + timedelta(days=1)
-        plan = running.SurveyPlan(
+        plan = lifecycle.SurveyPlan(
             yearly.TITLE, yearly.PURPOSE, place, first, first + SURVEY_DURATION, counting=CountingUnit.PERSON
         )
-        survey = running.create_survey(plan=plan, by=by, now=now)
+        survey = lifecycle.create_survey(plan=plan, by=by, now=now)
         survey.yearly = yearly.EDITION
         survey.save(update_fields=["yearly"])
-        running.save_survey_questions(survey, list(yearly.QUESTIONS))
+        lifecycle.save_survey_questions(survey, list(yearly.QUESTIONS))
     return survey

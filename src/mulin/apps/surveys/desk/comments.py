@@ -17,9 +17,9 @@ from mulin.apps.surveys.desk.record import build_survey_link, get_staff_survey_o
 from mulin.apps.surveys.models import SurveyWords
 from mulin.apps.surveys.queries import surveys as asking
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.core.fields import TokenForm
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.forms.fields import TokenForm
 from mulin.core.places.queries import list_communities
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
     ActionSubject,

@@ -8,9 +8,9 @@ from django.utils.translation import pgettext_lazy
 
 from mulin.apps.surveys.models import Invitation, Survey
 from mulin.core import gate
-from mulin.core.pages import Request
+from mulin.core.i18n.stored_titles import translate_stored_text
 from mulin.core.places.queries import NAMES
-from mulin.core.retelling import translate_stored_text
+from mulin.core.web.pages import Request
 from mulin.core.workbench import Cell, Link
 
 TITLE = pgettext_lazy("menu", "问卷调查")

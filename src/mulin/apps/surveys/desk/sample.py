@@ -15,19 +15,19 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
 from mulin.apps.surveys.actions import population, sampling
-from mulin.apps.surveys.actions.running import RUN_SURVEY_PERMISSION
+from mulin.apps.surveys.actions.lifecycle import RUN_SURVEY_PERMISSION
 from mulin.apps.surveys.desk.record import build_survey_link, get_staff_survey_or_404
 from mulin.apps.surveys.models import CountingUnit, Survey
 from mulin.apps.surveys.queries import export
-from mulin.apps.surveys.queries import frame as frames
+from mulin.apps.surveys.queries import sampling_frame as frames
 from mulin.apps.surveys.queries import surveys as asking
 from mulin.core import gate
-from mulin.core.csv_export import build_csv
-from mulin.core.exports import NOBODY, mark_as_download
-from mulin.core.fields import DayField, WholeNumberField
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.exports.disclosure import NOBODY, mark_as_download
+from mulin.core.exports.spreadsheets import build_csv
+from mulin.core.forms.fields import DayField, WholeNumberField
 from mulin.core.places.queries import list_communities
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, serve_record
 
 

@@ -15,30 +15,30 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext, pgettext_lazy
 
 from mulin import canon
-from mulin.apps.surveys.actions import running, yearly
-from mulin.apps.surveys.actions.running import RUN_SURVEY_PERMISSION, SurveyPlan
-from mulin.apps.surveys.desk.changes import build_survey_actions
+from mulin.apps.surveys.actions import lifecycle, yearly
+from mulin.apps.surveys.actions.lifecycle import RUN_SURVEY_PERMISSION, SurveyPlan
+from mulin.apps.surveys.desk.paper_entry import find_recent_paper_stack
 from mulin.apps.surveys.desk.record import OUTCOMES, STATES, TITLE, build_survey_link, get_staff_survey_or_404
-from mulin.apps.surveys.desk.stack import find_recent_paper_stack
+from mulin.apps.surveys.desk.survey_actions import build_survey_actions
 from mulin.apps.surveys.entry_text import ENTRY_TEXTS, describe_survey_entry
 from mulin.apps.surveys.forms import SurveyPlanForm, describe_survey_questions
 from mulin.apps.surveys.models import CountingUnit, Survey
-from mulin.apps.surveys.queries import frame as frames
+from mulin.apps.surveys.queries import sampling_frame as frames
 from mulin.apps.surveys.queries import surveys as asking
 from mulin.apps.surveys.queries.results import build_results_context
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.results import MIN_CELL_SIZE
 from mulin.apps.surveys.table import build_survey_export_rows
 from mulin.core import gate
-from mulin.core.exports import NOBODY
+from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.language import format_short_date
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.i18n.language import format_short_date
 from mulin.core.places.models import Place
 from mulin.core.places.queries import COMMUNITIES, list_permitted_places
 from mulin.core.records.days import to_local_date
 from mulin.core.records.writing import load_thread_entries
-from mulin.core.submit import refusal_as_message
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import (
     Action,
     Cell,
@@ -65,7 +65,7 @@ def _build_survey_list_actions(viewer: Viewer) -> dict[str, Action]:
         data = dict(form.cleaned_data)
         key = data.pop("key")
         return build_survey_link(
-            running.create_survey(plan=SurveyPlan(**data), by=viewer, now=timezone.now(), key=key)
+            lifecycle.create_survey(plan=SurveyPlan(**data), by=viewer, now=timezone.now(), key=key)
         ).href
 
     actions = {}

@@ -9,14 +9,15 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.surveys.models import CountingUnit, Survey
 from mulin.apps.surveys.queries.surveys import list_localized_questions
-from mulin.apps.surveys.rules import agreeing, spending
+from mulin.apps.surveys.rules import agreement, budget_results
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.results import MERGED_GROUP, MIN_CELL_SIZE
-from mulin.core import gate, priorities
+from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
 from mulin.core.places.queries import COMMUNITIES
-from mulin.core.priorities import BudgetResult
+from mulin.core.publications import priorities
+from mulin.core.publications.priorities import BudgetResult
 
 WEIGHT_ERROR_THRESHOLD = 10  # thousandths the weights may miss a known figure by without a word
 
@@ -155,7 +156,7 @@ def _format_statement_shares(plain: dict[str, Any]) -> str:
     said = [
         f"{label} {round_permille_to_percent(row['permille'])}%"
         + (_("（%(doubt)s）") % {"doubt": describe_margin_of_error(row)} if describe_margin_of_error(row) else "")
-        for label, row in zip(agreeing.list_agreement_labels(), plain["rows"], strict=False)
+        for label, row in zip(agreement.list_agreement_labels(), plain["rows"], strict=False)
         if row["count"] > 0
     ]
     return " · ".join(said)
@@ -167,14 +168,14 @@ def _group_statements_by_verdict(
     statements = list(zip(asked.options, plain.get("statements", ()), strict=False))
     found = [
         (heading, [(text, _format_statement_shares(one)) for text, one in statements if one["verdict"] == verdict])
-        for verdict, heading in agreeing.get_verdict_headings().items()
+        for verdict, heading in agreement.get_verdict_headings().items()
     ]
     return [(heading, those) for heading, those in found if those]
 
 
 def _build_budget_priorities(plain: dict[str, Any], asked: rules.Question) -> BudgetResult:
     return priorities.build_budget_result(
-        asked.label, asked.options, spending.parse_budget_outcome(asked, plain["budget"]), asked.unit
+        asked.label, asked.options, budget_results.parse_budget_outcome(asked, plain["budget"]), asked.unit
     )
 
 
@@ -205,7 +206,7 @@ def list_question_results(survey: Survey, part: str = "questions") -> list[Quest
                 QuestionResult(
                     number,
                     one.label,
-                    spending.describe_budget_rule(one),
+                    budget_results.describe_budget_rule(one),
                     n,
                     [],
                     [],

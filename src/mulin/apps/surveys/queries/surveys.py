@@ -22,7 +22,7 @@ from mulin.apps.surveys.rules.questions import Question
 from mulin.apps.surveys.rules.results import CountedAnswer, PopulationTotals
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.records import way_back
+from mulin.core.records import undo_window
 from mulin.core.refusals import Refusal
 
 FINALIZED_EVENT = "survey_final"
@@ -89,7 +89,7 @@ def find_reopen_deadline(survey: Survey, now: datetime) -> datetime | None:
 
     Nobody sees results meanwhile: two results, before and after one more form, would reveal that form.
     """
-    end = way_back.find_undo_deadline(survey.closed_at, now) if survey.state == Survey.State.CLOSED else None
+    end = undo_window.find_undo_deadline(survey.closed_at, now) if survey.state == Survey.State.CLOSED else None
     return end if end and not survey.thread.entries.filter(verb=FINALIZED_EVENT).exists() else None
 
 

@@ -11,8 +11,9 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.rules.words import strip_unstorable_characters
-from mulin.core import costs, typed
+from mulin.apps.voice.rules.text_cleaning import strip_unstorable_characters
+from mulin.core import parsing
+from mulin.core.parsing import amounts
 from mulin.core.refusals import Refusal, require
 
 ONE, MANY, SCALE, NUMBER, RANK, TEXT = "one", "many", "scale", "number", "rank", "text"
@@ -59,7 +60,7 @@ class Question:
         if self.kind != BUDGET:
             return list(self.options)
         return [
-            _("%(name)s（%(title)s）") % {"name": name, "title": costs.format_amount(cost, self.unit)}
+            _("%(name)s（%(title)s）") % {"name": name, "title": amounts.format_amount(cost, self.unit)}
             for name, cost in zip(self.options, self.costs, strict=True)
         ]
 
@@ -116,7 +117,7 @@ def require_valid_question(asked: Question, before: Sequence[Question]) -> None:
     require(both or not asked.ends, _("1 分和 5 分是什么意思，两头都要写，不能一样。"))
     if asked.kind == BUDGET:
         require(asked.rule in {TICKS, SHARES}, _("请选按哪种办法定。"))
-        costs.validate_costed_options(list(zip(asked.options, asked.costs, strict=True)), asked.money, asked.unit)
+        amounts.validate_costed_options(list(zip(asked.options, asked.costs, strict=True)), asked.money, asked.unit)
     if asked.kind in {BUDGET, AGREE}:
         long = sum(one.kind in {BUDGET, AGREE} for one in before)
         require(
@@ -160,7 +161,7 @@ def parse_natural_number(text: str) -> int | None:
     (None, None, None)
     """
     try:
-        number = typed.parse_int(text)
+        number = parsing.parse_int(text)
     except Refusal:
         return None
     return None if number < 0 else number
@@ -206,7 +207,7 @@ def _parse_option_numbers(asked: Question, raw: str | Sequence[str]) -> list[int
     parts = [raw] if isinstance(raw, str) else list(raw)
     text = unicodedata.normalize("NFKC", " ".join(parts)).translate(str.maketrans("①②③④⑤⑥⑦⑧⑨", "123456789"))
     if asked.kind in {*MULTI_SELECT_KINDS, RANK}:
-        _refuse_ambiguous_range(typed.normalize_input(text), asked.top)
+        _refuse_ambiguous_range(parsing.normalize_input(text), asked.top)
     pieces = [piece for piece in re.split(r"[\s,、.。;/+-]+", text) if piece]
     if len(pieces) == 1 and pieces[0].isdecimal() and len(pieces[0]) > 1 and asked.top <= 9:
         pieces = list(pieces[0])
@@ -224,7 +225,7 @@ def _parse_option_numbers(asked: Question, raw: str | Sequence[str]) -> list[int
 
 def _parse_statement_answers(asked: Question, raw: str | Sequence[str]) -> list[int]:
     """Parse one digit per statement, refusing a wrong count because a missing digit would shift the rest."""
-    text = re.sub(r"[\s,、.;/]", "", typed.normalize_input("".join(raw)))
+    text = re.sub(r"[\s,、.;/]", "", parsing.normalize_input("".join(raw)))
     if wrong := re.search("[^0-3]", text):
         why = _("第 %(n)s 个字打的是“%(typed)s”。只能打这四个数：1 同意，2 不同意，3 说不好，空着的打 0。")
         raise Refusal(why % {"n": wrong.start() + 1, "typed": wrong[0]})

@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from mulin.apps.surveys.rules import agreeing, spending
+from mulin.apps.surveys.rules import agreement, budget_results
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.questions import Question
 from mulin.engines import sample
@@ -256,11 +256,11 @@ def _tabulate_statement(
     """Tabulate one statement as a question of its own, never by group."""
     key = f"{asked.key}.{place + 1}"
     said = [replace(one, values={key: [answer]}) for one in given if (answer := one.values[asked.key][place])]
-    plain = tabulate_question(Question(key, rules.ONE, "", agreeing.ANSWERS), said, {}, weighted=weighted)
-    found = agreeing.classify_agreement(
+    plain = tabulate_question(Question(key, rules.ONE, "", agreement.ANSWERS), said, {}, weighted=weighted)
+    found = agreement.classify_agreement(
         [one.values[key][0] for one in said], [one.weight if weighted else 1 for one in said]
     )
-    return plain | {"verdict": found if len(said) >= MIN_CELL_SIZE else agreeing.FEW}
+    return plain | {"verdict": found if len(said) >= MIN_CELL_SIZE else agreement.FEW}
 
 
 def _tabulate_budget_question(asked: Question, given: Sequence[CountedAnswer], *, deciding: bool) -> dict[str, Any]:
@@ -268,7 +268,7 @@ def _tabulate_budget_question(asked: Question, given: Sequence[CountedAnswer], *
     plain = tabulate_question(replace(asked, kind=rules.MANY), given, {}, weighted=False) | {"kind": asked.kind}
     if deciding:
         hidden = {number for number, row in enumerate(plain["rows"], 1) if row["count"] < 0}
-        plain["budget"] = spending.allocate_survey_budget(asked, [one.values[asked.key] for one in given], hidden)
+        plain["budget"] = budget_results.allocate_survey_budget(asked, [one.values[asked.key] for one in given], hidden)
     return plain
 
 

@@ -9,12 +9,12 @@ from datetime import datetime
 from django.db import transaction
 from django.utils.translation import gettext as _
 
-from mulin.apps.timebank import book
+from mulin.apps.timebank import ledger_store
 from mulin.apps.timebank.actions import notices
 from mulin.apps.timebank.models import Account, Holder, LostCard
-from mulin.apps.timebank.rules.numbers import REPLACEMENT_CARD_BASE, compute_account_number
-from mulin.apps.timebank.rules.people import get_ledger_identity, is_participant
-from mulin.apps.timebank.rules.sentences import describe_ledger_refusal
+from mulin.apps.timebank.rules.account_numbers import REPLACEMENT_CARD_BASE, compute_account_number
+from mulin.apps.timebank.rules.participants import get_ledger_identity, is_participant
+from mulin.apps.timebank.rules.refusal_text import describe_ledger_refusal
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.ages import compute_age
@@ -47,7 +47,7 @@ def require_uninvolved_worker(by: Viewer, *people: Person | None) -> None:
 
 def require_redemption_age(person: Person, at: datetime) -> None:
     """Refuse to spend a person's hours below the minimum age that the rules set."""
-    rules = in_force(book.list_ledger_policies(), book.to_ledger_timestamp(at))
+    rules = in_force(ledger_store.list_ledger_policies(), ledger_store.to_ledger_timestamp(at))
     if rules is None or not rules.redeem_age:
         return
     age = compute_age(person, to_local_date(at))
@@ -58,7 +58,7 @@ def require_redemption_age(person: Person, at: datetime) -> None:
 
 def post_or_refuse(commands: Sequence[Command], *, now: datetime, again: bool = False) -> list[Result]:
     """Post ledger commands, all or none; raise the ledger's refusal as a readable message."""
-    results = book.post_to_ledger(commands, now=now, linked=[(0, len(commands))], again=again)
+    results = ledger_store.post_to_ledger(commands, now=now, linked=[(0, len(commands))], again=again)
     for result in results:
         # "linked" only means that another command of the batch failed; report that one.
         if isinstance(result, Refused) and result.code != "linked":
@@ -93,9 +93,9 @@ def get_or_open_accounts(people: Iterable[Person], *, by: Viewer, now: datetime)
             f"open-{row.account}",
             "open",
             row.account,
-            at=book.to_ledger_timestamp(now),
+            at=ledger_store.to_ledger_timestamp(now),
             made_by=get_ledger_identity(by) or SYSTEM.ref,
-            settings=Settings("person", str(row.person.uuid), 0, None, book.POOL),
+            settings=Settings("person", str(row.person.uuid), 0, None, ledger_store.POOL),
         )
         for row in fresh
     ]
@@ -118,7 +118,11 @@ def freeze_or_thaw_account(*, row: Holder, kind: str, by: Viewer, now: datetime)
     with transaction.atomic():
         row = Holder.objects.select_for_update().get(pk=row.pk)
         step = Command(
-            str(uuid.uuid4()), kind, row.account, at=book.to_ledger_timestamp(now), made_by=get_ledger_identity(by)
+            str(uuid.uuid4()),
+            kind,
+            row.account,
+            at=ledger_store.to_ledger_timestamp(now),
+            made_by=get_ledger_identity(by),
         )
         post_or_refuse([step], now=now)
 

@@ -10,7 +10,7 @@ from django.db import transaction
 from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
-from mulin.apps.timebank import book
+from mulin.apps.timebank import ledger_store
 from mulin.apps.timebank.actions import notices
 from mulin.apps.timebank.actions.accounts import (
     KEEPER_PERMISSION,
@@ -19,11 +19,11 @@ from mulin.apps.timebank.actions.accounts import (
     post_or_refuse,
     require_uninvolved_worker,
 )
-from mulin.apps.timebank.actions.correcting import correct_help_people, correct_help_times
+from mulin.apps.timebank.actions.corrections import correct_help_people, correct_help_times
 from mulin.apps.timebank.actions.helping import lock_help, require_no_objection
 from mulin.apps.timebank.models import Help, Service
-from mulin.apps.timebank.rules.people import get_ledger_identity, is_participant, strip_ref_prefix
-from mulin.apps.timebank.rules.sentences import describe_ledger_refusal
+from mulin.apps.timebank.rules.participants import get_ledger_identity, is_participant, strip_ref_prefix
+from mulin.apps.timebank.rules.refusal_text import describe_ledger_refusal
 from mulin.core import gate
 from mulin.core.events import HelpConfirmed
 from mulin.core.gate import Viewer
@@ -105,7 +105,7 @@ def build_ledger_evidence(row: Help) -> Visit:
         str(row.served.uuid) if row.served else f"place:{row.place_path}",
         row.recorder,
         row.confirmer,
-        *(book.to_ledger_timestamp(at) for at in times if at is not None),
+        *(ledger_store.to_ledger_timestamp(at) for at in times if at is not None),
     )
 
 
@@ -113,7 +113,10 @@ def compute_earned_minutes(row: Help, policies: tuple[Policy, ...] | None = None
     """Return the minutes that a help may earn, from its plan, its real times and that day's rate; 0 if none."""
     if row.began is None or row.helper is None:
         return 0
-    rules = in_force(book.list_ledger_policies() if policies is None else policies, book.to_ledger_timestamp(row.began))
+    rules = in_force(
+        ledger_store.list_ledger_policies() if policies is None else policies,
+        ledger_store.to_ledger_timestamp(row.began),
+    )
     minutes = (creditable(build_ledger_evidence(row), rules) or 0) if rules else 0
     return min(minutes, row.redeemed) if row.from_card and row.redeemed else minutes
 
@@ -146,10 +149,10 @@ def _build_credit_command(row: Help, by: Viewer, now: datetime, accounts: dict[i
     return Command(
         row.key,
         "exchange" if paid else "earn",
-        accounts[row.served.pk] if paid and row.served else book.ISSUE,
+        accounts[row.served.pk] if paid and row.served else ledger_store.ISSUE,
         accounts[row.helper.pk],
         max(1, row.minutes),  # with none the ledger says why there is none
-        at=book.to_ledger_timestamp(now),
+        at=ledger_store.to_ledger_timestamp(now),
         made_by=row.recorder,
         approved_by=get_ledger_identity(by),
         visit=build_ledger_evidence(row),
@@ -202,7 +205,7 @@ def approve_help_batch(*, uuids: Sequence[UUID], by: Viewer, now: datetime) -> l
         pile = list(rows.filter(uuid__in=uuids, state=State.CONFIRMED))
         for row in pile:
             gate.require_permission(by, KEEPER_PERMISSION, row)
-        accounts, policies = _get_or_open_party_accounts(pile, by, now), book.list_ledger_policies()
+        accounts, policies = _get_or_open_party_accounts(pile, by, now), ledger_store.list_ledger_policies()
         for row in pile:
             row.minutes = compute_earned_minutes(row, policies)
             try:
@@ -214,7 +217,7 @@ def approve_help_batch(*, uuids: Sequence[UUID], by: Viewer, now: datetime) -> l
             except Refusal as why:
                 refused.append((row, str(why)))
         done = []
-        results = book.post_to_ledger([command for _row, command in booked], now=now) if booked else []
+        results = ledger_store.post_to_ledger([command for _row, command in booked], now=now) if booked else []
         for (row, _command), result in zip(booked, results, strict=True):
             if isinstance(result, Refused):
                 refused.append((row, describe_ledger_refusal(result.code, result.detail)))
@@ -236,7 +239,7 @@ def review_held_help(*, row: Help, right: bool, by: Viewer, now: datetime) -> He
             f"{row.key}:{'yes' if right else 'no'}",
             "settle" if right else "void",
             settles=row.key,
-            at=book.to_ledger_timestamp(now),
+            at=ledger_store.to_ledger_timestamp(now),
             made_by=row.recorder,
             approved_by=get_ledger_identity(by),
         )
@@ -273,7 +276,7 @@ def _select_help_held_before(before: datetime) -> QuerySet[Help]:
 def expire_held_help(*, now: datetime) -> int:
     """Reject the held credits that nobody reviewed in time, and return how many."""
     longest = (
-        max((rules.review_days for rules in book.list_ledger_policies()), default=0)
+        max((rules.review_days for rules in ledger_store.list_ledger_policies()), default=0)
         if _select_help_held_before(now).exists()
         else 0
     )
@@ -283,7 +286,7 @@ def expire_held_help(*, now: datetime) -> int:
             f"{row.key}:late",
             "expire",
             settles=row.key,
-            at=book.to_ledger_timestamp(now),
+            at=ledger_store.to_ledger_timestamp(now),
             made_by="system",
             approved_by="system",
         )

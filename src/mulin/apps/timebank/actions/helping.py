@@ -8,19 +8,19 @@ from datetime import datetime, timedelta
 from django.db import transaction
 from django.utils.translation import gettext as _
 
-from mulin.apps.timebank import book
+from mulin.apps.timebank import ledger_store
 from mulin.apps.timebank.actions import notices
 from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION, require_redemption_age
 from mulin.apps.timebank.models import Help, Service
 from mulin.apps.timebank.rules.laws import RECORD_DAYS, compute_recording_deadline
-from mulin.apps.timebank.rules.people import get_ledger_identity, is_participant
-from mulin.apps.timebank.rules.sentences import format_minutes
+from mulin.apps.timebank.rules.participants import get_ledger_identity, is_participant
+from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.language import format_short_date
+from mulin.core.i18n.language import format_short_date
 from mulin.core.people import availability
 from mulin.core.people.models import Person
-from mulin.core.places.normal import collapse_whitespace
+from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
 from mulin.core.records.days import to_local_date
@@ -111,7 +111,7 @@ def request_or_offer_help(
 
 def describe_missing_rules(at: datetime) -> str:
     """Return a warning that no hours can be earned on a day without rules; otherwise an empty string."""
-    if in_force(book.list_ledger_policies(), book.to_ledger_timestamp(at)) is not None:
+    if in_force(ledger_store.list_ledger_policies(), ledger_store.to_ledger_timestamp(at)) is not None:
         return ""
     day = {"day": format_short_date(to_local_date(at))}
     return _("%(day)s还没有时间银行的规则，帮完了也记不进卡里。请街道先把规则接上，或者约早一点。") % day

@@ -10,11 +10,11 @@ from django.utils.translation import gettext_lazy, override
 
 from mulin.apps.timebank.models import Application, Help, Holder
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.language import format_short_date
-from mulin.core.notifications import appointments, direct, personal
+from mulin.core.i18n.language import format_short_date
+from mulin.core.notifications import appointments, direct_recipients, private_notices
 from mulin.core.notifications.appointments import AppointmentSubject, DateChange, DateChangeNotice
 from mulin.core.notifications.date_wording import DateWordingStyle, Phrase, Slot
-from mulin.core.notifications.personal import PersonalNote
+from mulin.core.notifications.private_notices import PersonalNote
 from mulin.core.records.days import ZONE, to_local_date
 
 TextsBySide = tuple[str | Promise, str | Promise]  # for the one served, and for the helper
@@ -46,12 +46,12 @@ TO_HELPER = DateWordingStyle(
 
 def build_notice_reference(row: Help | Application) -> str:
     """Return the reference under which notifications about a help or an application are filed."""
-    return personal.format_arrangement_reference("AX", row.uuid)
+    return private_notices.format_arrangement_reference("AX", row.uuid)
 
 
 def withdraw_pending_notices(row: Help, now: datetime) -> None:
     """Withdraw the unsent notifications about a help."""
-    personal.withdraw_pending_notes([build_notice_reference(row)], now=now)
+    private_notices.withdraw_pending_notes([build_notice_reference(row)], now=now)
 
 
 def notify_help_parties(row: Help, texts: TextsBySide, now: datetime, *, by: Viewer = SYSTEM, why: str = "") -> None:
@@ -66,7 +66,7 @@ def notify_help_parties(row: Help, texts: TextsBySide, now: datetime, *, by: Vie
             "n": row.minutes,
         }
         sides = zip((row.served, row.helper), map(str, texts), strict=True)
-        personal.queue_personal_notes(
+        private_notices.queue_personal_notes(
             [PersonalNote(who, build_notice_reference(row), text % facts) for who, text in sides if who and text],
             by=by,
             now=now,
@@ -89,7 +89,7 @@ def _announce_help(row: Help, now: datetime, by: Viewer, *, on: bool, why: str =
             )
             notices.append(
                 DateChangeNotice(
-                    direct.build_person_addressee(person),
+                    direct_recipients.build_person_addressee(person),
                     AppointmentSubject(build_notice_reference(row), style, service),
                     change,
                 )
@@ -118,13 +118,14 @@ def notify_application_decided(row: Application, now: datetime) -> None:
         notes = [PersonalNote(row.person, build_notice_reference(row), text)]
         if done and row.to:
             notes.append(PersonalNote(row.to, build_notice_reference(row), _("亲属把存的时间转到了您的爱心储蓄卡里。")))
-    personal.queue_personal_notes(notes, now=now)
+    private_notices.queue_personal_notes(notes, now=now)
 
 
 def notify_card_replaced(holder: Holder, now: datetime) -> None:
     """Tell a holder that the card was replaced, in case somebody else reported it lost."""
     with override("zh-hans"):
         text = _("您的爱心储蓄卡挂失了，存的时间都在。新卡请到社区窗口拿。")
-    personal.queue_personal_notes(
-        [PersonalNote(holder.person, personal.format_arrangement_reference("AX", holder.person.uuid), text)], now=now
+    private_notices.queue_personal_notes(
+        [PersonalNote(holder.person, private_notices.format_arrangement_reference("AX", holder.person.uuid), text)],
+        now=now,
     )

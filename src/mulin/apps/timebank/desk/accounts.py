@@ -17,28 +17,28 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
 from mulin.apps.timebank import paper
-from mulin.apps.timebank.actions import accounts, applying, moving, proving, redeeming
+from mulin.apps.timebank.actions import accounts, applications, certificates, redemptions, transfers
 from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
-from mulin.apps.timebank.desk.wording import CARD_STATES, CARD_USE_LABELS, build_state_cell, with_staff_labels
-from mulin.apps.timebank.forms.moves import CARD_USES, SELF_SERVICE_USES, CardUseForm, LostCardForm, ReversalForm
+from mulin.apps.timebank.desk.labels import CARD_STATES, CARD_USE_LABELS, build_state_cell, with_staff_labels
+from mulin.apps.timebank.forms.card_uses import CARD_USES, SELF_SERVICE_USES, CardUseForm, LostCardForm, ReversalForm
 from mulin.apps.timebank.models import Account, Application, Holder, Proof
-from mulin.apps.timebank.queries.people import require_card_not_lost, resolve_card_holder, select_cards_to_close
+from mulin.apps.timebank.queries.person_lookup import require_card_not_lost, resolve_card_holder, select_cards_to_close
 from mulin.apps.timebank.queries.statement import build_card_statement, compute_expired_minutes
 from mulin.apps.timebank.table import export_card_rows
 from mulin.core import gate
 from mulin.core.access.actions import log_access
 from mulin.core.access.person_lookup import find_people_by_typed_text, resolve_person_field
-from mulin.core.exports import Disclosure, iter_column_uuids
+from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.people.disambiguation import MOST
 from mulin.core.people.models import Person
 from mulin.core.people.queries import build_namesake
-from mulin.core.people.which import MOST
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.queries import get_community_title
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import catch_refusal, require
-from mulin.core.submit import INVALID_FORM_STATUS
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import INVALID_FORM_STATUS
 from mulin.core.workbench import (
     Action,
     Cell,
@@ -164,7 +164,7 @@ def _build_card_actions(request: Request, holder: Holder, state: Account) -> dic
     here, group = holder.person.left_on is None, _("卡片管理")
 
     def certify(_form: object) -> None:
-        number = proving.issue_hours_certificate(
+        number = certificates.issue_hours_certificate(
             person=holder.person, year=to_local_date(how["now"]).year, **how
         ).number
         messages.success(request, _("证明开好了，编号 %(number)s。") % {"number": number})
@@ -212,7 +212,7 @@ def _build_card_actions(request: Request, holder: Holder, state: Account) -> dic
         ),
         "repay": Action(
             _("用余额抵还欠时"),
-            lambda _form: moving.repay_debt(holder=holder, **how),
+            lambda _form: transfers.repay_debt(holder=holder, **how),
             offered=bool(state.owed and state.posted),
             icon="undo-2",
             group=group,
@@ -220,7 +220,7 @@ def _build_card_actions(request: Request, holder: Holder, state: Account) -> dic
         ),
         "undo": Action(
             _("冲正"),
-            lambda form: moving.reverse_posting(holder=holder, number=form.cleaned_data["undo"], **how),
+            lambda form: transfers.reverse_posting(holder=holder, number=form.cleaned_data["undo"], **how),
             partial(ReversalForm, initial={"undo": request.GET.get("line")}),
             in_menu=False,
             intro="timebank/reversal.html",
@@ -293,7 +293,7 @@ def _submit_redemption(request: Request, person: Person, form: CardUseForm) -> s
         {name: form.cleaned_data[name] for name in ("service", "words", "key")},
     )
     holder = accounts.get_or_open_account_atomically(person, by=by, now=now)
-    row = redeeming.redeem_hours(holder=holder, minutes=form.whole(), by=by, now=now, **said)
+    row = redemptions.redeem_hours(holder=holder, minutes=form.whole(), by=by, now=now, **said)
     return reverse("timebank:help", args=[row.uuid])
 
 
@@ -302,9 +302,9 @@ def _submit_card_use(what: str, person: Person, by: Viewer, form: CardUseForm) -
     now, data, card = timezone.now(), form.cleaned_data, reverse("timebank:account", args=[person.uuid])
     if what == "donate":
         holder = accounts.get_or_open_account_atomically(person, by=by, now=now)
-        moving.donate_to_pool(holder=holder, minutes=form.whole(), by=by, now=now, key=data["key"])
+        transfers.donate_to_pool(holder=holder, minutes=form.whole(), by=by, now=now, key=data["key"])
         return card
-    applying.create_card_application(
+    applications.create_card_application(
         person=person,
         kind=what,
         minutes=compute_expired_minutes(accounts.get_or_open_account_atomically(person, by=by, now=now).account, now)

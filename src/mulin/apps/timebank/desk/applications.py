@@ -12,21 +12,21 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
-from mulin.apps.timebank.actions import applying
+from mulin.apps.timebank.actions import applications
 from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION, get_account_balance
-from mulin.apps.timebank.desk.wording import APPLICATION_STATES, CARD_USE_LABELS, build_state_cell, with_staff_labels
+from mulin.apps.timebank.desk.labels import APPLICATION_STATES, CARD_USE_LABELS, build_state_cell, with_staff_labels
 from mulin.apps.timebank.forms.helps import DeclineApplicationForm
 from mulin.apps.timebank.models import Application, Holder
-from mulin.apps.timebank.queries import served
-from mulin.apps.timebank.rules.sentences import format_minutes
+from mulin.apps.timebank.queries import totals
+from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.apps.timebank.table import export_application_rows
 from mulin.core import gate
-from mulin.core.access import naming
-from mulin.core.exports import Disclosure, iter_column_uuids
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.access import actor_names
+from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.queries import get_community_title
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
     Cell,
@@ -61,7 +61,7 @@ def list_card_applications(request: Request) -> HttpResponse:
         request.GET = query  # type: ignore[assignment]
     listing = Listing(
         title=gettext_lazy("申请审核"),
-        subtitle=_("公益时间池余额：%(time)s") % {"time": format_minutes(served.get_pool_balance())},
+        subtitle=_("公益时间池余额：%(time)s") % {"time": format_minutes(totals.get_pool_balance())},
         rows=every.exclude(state=State.ASKED).order_by("-decided_at", "-pk") if past else waiting.order_by("pk"),
         views=[ListTab(_("待审核"), "?", waiting.count()), ListTab(_("已审核"), "?past=1")],
         filters=[
@@ -91,7 +91,7 @@ def list_card_applications(request: Request) -> HttpResponse:
 
 
 def _list_application_history(row: Application) -> list[TimelineItem]:
-    who = naming.get_public_actor_names(f"login:{ref}" for ref in (row.entered_by, row.decided_by))
+    who = actor_names.get_public_actor_names(f"login:{ref}" for ref in (row.entered_by, row.decided_by))
     who[f"login:{row.person.uuid}"] = row.person.name
     items = [
         TimelineItem(row.asked_at, _("提交申请"), who.get(f"login:{row.entered_by}", ""), quote=row.words, icon="inbox")
@@ -111,14 +111,14 @@ def show_card_application(request: Request, uuid: UUID) -> HttpResponse:
     """Show a card application with the card's balance; whoever entered it cannot decide it."""
     viewer, now, listed = request.viewer, timezone.now(), reverse("timebank:applications")
     row = gate.get_visible_or_404(Application.objects.select_related("person", "to"), viewer, "desk", uuid=uuid)
-    had_part, redeems = applying.is_involved_in_application(row, viewer), row.kind == Application.Kind.REDEEM
+    had_part, redeems = applications.is_involved_in_application(row, viewer), row.kind == Application.Kind.REDEEM
 
     def agree(_form: object) -> str:
-        applying.approve_card_application(row=row, by=viewer, now=now)
+        applications.approve_card_application(row=row, by=viewer, now=now)
         return f"{reverse('timebank:desk')}?state=asked" if redeems else listed
 
     def decline(form: DeclineApplicationForm) -> str:
-        applying.decline_card_application(row=row, why=form.cleaned_data["why"], by=viewer, now=now)
+        applications.decline_card_application(row=row, why=form.cleaned_data["why"], by=viewer, now=now)
         return listed
 
     def build_context() -> dict[str, Any]:
@@ -128,7 +128,7 @@ def show_card_application(request: Request, uuid: UUID) -> HttpResponse:
             "state": build_state_cell(APPLICATION_STATES, row.state),
             "had_part": had_part,
             "left": get_account_balance(holder.account) if holder else 0,
-            "pool": served.get_pool_balance(),
+            "pool": totals.get_pool_balance(),
             "history": partial(_list_application_history, row),
         }
 

@@ -15,21 +15,21 @@ from django.utils.translation import gettext_lazy, gettext_noop, ngettext
 
 from mulin.apps.timebank.actions import claims, helping
 from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
-from mulin.apps.timebank.desk.wording import HELP_STATES, build_help_state_cell, build_timebank_link, with_staff_labels
+from mulin.apps.timebank.desk.labels import HELP_STATES, build_help_state_cell, build_timebank_link, with_staff_labels
 from mulin.apps.timebank.forms.helps import HelpTimesForm, PlanHelpForm
 from mulin.apps.timebank.models import Help, Service
 from mulin.apps.timebank.queries import helps
-from mulin.apps.timebank.queries.people import select_cards_to_close
+from mulin.apps.timebank.queries.person_lookup import select_cards_to_close
 from mulin.apps.timebank.queries.rules import find_rules_end_date
-from mulin.apps.timebank.rules.sentences import format_minutes
+from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.apps.timebank.table import export_help_rows
 from mulin.core import gate
 from mulin.core.access.person_lookup import resolve_person_field
-from mulin.core.exports import Disclosure, iter_column_uuids
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
+from mulin.core.parsing import parse_uuid
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.queries import get_community_title
-from mulin.core.typed import parse_uuid
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
     ActionSubject,

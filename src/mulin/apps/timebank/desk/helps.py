@@ -16,10 +16,10 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, pgettext
 
 from mulin.apps.timebank import paper
-from mulin.apps.timebank.actions import claims, correcting, helping, objecting
+from mulin.apps.timebank.actions import claims, corrections, helping, objections
 from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
 from mulin.apps.timebank.desk.help_list import format_help_parties
-from mulin.apps.timebank.desk.wording import HELP_STATES, build_help_state_cell, build_timebank_link, with_staff_labels
+from mulin.apps.timebank.desk.labels import HELP_STATES, build_help_state_cell, build_timebank_link, with_staff_labels
 from mulin.apps.timebank.forms.helps import (
     HelpPeopleForm,
     HelpSlipForm,
@@ -32,14 +32,14 @@ from mulin.apps.timebank.forms.helps import (
 from mulin.apps.timebank.models import Help
 from mulin.apps.timebank.queries import helps
 from mulin.apps.timebank.rules.laws import compute_recording_deadline
-from mulin.apps.timebank.rules.people import is_participant
+from mulin.apps.timebank.rules.participants import is_participant
 from mulin.core import gate
-from mulin.core.access import naming
+from mulin.core.access import actor_names
 from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.queries import get_community_title
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_action, serve_record
 
 State = Help.State
@@ -65,7 +65,7 @@ def _list_help_timeline(row: Help) -> list[TimelineItem]:
     refs = (row.arranger, row.recorder, row.confirmer, row.approver, row.answered_by)
     who = {
         ref.removeprefix("login:"): name
-        for ref, name in naming.get_public_actor_names(f"login:{ref}" for ref in refs).items()
+        for ref, name in actor_names.get_public_actor_names(f"login:{ref}" for ref in refs).items()
     }
     who |= {str(person.uuid): person.name for person in (row.helper, row.served) if person}
     items = []
@@ -105,7 +105,7 @@ def _list_help_timeline(row: Help) -> list[TimelineItem]:
 def _is_barred_from_next_step(row: Help, viewer: Viewer) -> bool:
     """Return whether a help's next step needs a colleague, because the viewer took part in an earlier one."""
     if row.objected_at:
-        return not correcting.may_answer_objection(row, viewer)
+        return not corrections.may_answer_objection(row, viewer)
     if row.state == State.GIVEN:
         return is_participant(
             viewer, {str(person.uuid) for person in (row.helper, row.served) if person} | {row.recorder}
@@ -213,34 +213,34 @@ def _build_step_actions(request: Request, row: Help, now: datetime) -> dict[str,
 
 def _build_correction_actions(viewer: Viewer, row: Help, now: datetime) -> dict[str, Action]:
     how: dict[str, Any] = {"row": row, "by": viewer, "now": now}
-    recorded, group = row.state in correcting.RECORDED, _("异议与更正")
+    recorded, group = row.state in corrections.RECORDED, _("异议与更正")
     names = {side: getattr(getattr(row, side), "name", "") for side in ("helper", "served")}
 
     def correct_times(form: HelpTimesForm) -> None:
         began, ended = form.span()
-        correcting.correct_help_times(began=began, ended=ended, **how)
+        corrections.correct_help_times(began=began, ended=ended, **how)
 
     def correct_people(form: HelpPeopleForm) -> None:
         served = resolve_person_field(form, "served", viewer) if form.cleaned_data["served"] else None
-        correcting.correct_help_people(helper=resolve_person_field(form, "helper", viewer), served=served, **how)
+        corrections.correct_help_people(helper=resolve_person_field(form, "helper", viewer), served=served, **how)
 
     return {
         "answer": Action(
             _("处理异议"),
-            lambda form: objecting.answer_help_objection(
+            lambda form: objections.answer_help_objection(
                 counts=form.cleaned_data["counts"] == "yes", why=form.cleaned_data["answer"], **how
             ),
             with_staff_labels(ObjectionAnswerForm),
-            offered=row.objected_at is not None and correcting.may_answer_objection(row, viewer),
+            offered=row.objected_at is not None and corrections.may_answer_objection(row, viewer),
             icon="scale",
             group=group,
             note=_("请先向双方核实。结论和核查情况会通知双方。"),
         ),
         "object": Action(
             _("登记异议"),
-            lambda form: objecting.object_to_help(**form.cleaned_data, **how),
+            lambda form: objections.object_to_help(**form.cleaned_data, **how),
             with_staff_labels(ObjectionForm),
-            offered=row.objected_at is None and objecting.can_object_to_help(row, now),
+            offered=row.objected_at is None and objections.can_object_to_help(row, now),
             icon="triangle-alert",
             group=group,
             note=_("按服务对象的原话登记。异议处理完以前，这条记录暂停办理。"),

@@ -6,15 +6,15 @@ from django.http import HttpResponse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.timebank.actions import accounts, ruling
-from mulin.apps.timebank.desk.wording import build_timebank_link
-from mulin.apps.timebank.forms.proofs import RuleSetForm
+from mulin.apps.timebank.actions import accounts, rule_sets
+from mulin.apps.timebank.desk.labels import build_timebank_link
+from mulin.apps.timebank.forms.administration import RuleSetForm
 from mulin.apps.timebank.models import RuleSet
 from mulin.apps.timebank.queries.rules import find_rules_end_date, summarise_rule_set
 from mulin.apps.timebank.rules.laws import list_legal_requirements
 from mulin.apps.timebank.rules.packs import load_rule_packs
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.records.calendar import VERB
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Record, serve_record
 
 ROWS = 20
@@ -25,7 +25,7 @@ def manage_rule_sets(request: Request) -> HttpResponse:
     """Show the time bank's rule sets with their dates and sources, and a form to adopt new rules."""
     choose = Action(
         _("更换规则"),
-        lambda form: ruling.adopt_rule_pack(by=request.viewer, now=timezone.now(), **form.said()),
+        lambda form: rule_sets.adopt_rule_pack(by=request.viewer, now=timezone.now(), **form.said()),
         RuleSetForm,
         note=_("规则公开，从生效日期起适用；以前的时长仍按以前的规则。"),
         icon="scale",

@@ -12,25 +12,25 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
-from mulin.apps.timebank import shared_paper
+from mulin.apps.timebank import group_paper
 from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
-from mulin.apps.timebank.forms.proofs import TeamMemberForm
-from mulin.apps.timebank.queries import served
-from mulin.apps.timebank.rules.sentences import format_minutes
+from mulin.apps.timebank.forms.administration import TeamMemberForm
+from mulin.apps.timebank.queries import totals
+from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.apps.timebank.table import export_team_rows
 from mulin.core import gate
 from mulin.core.access.person_lookup import resolve_person_field
-from mulin.core.exports import NOBODY, Disclosure, iter_column_uuids
+from mulin.core.exports.disclosure import NOBODY, Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
 from mulin.core.groups import actions as groups
 from mulin.core.groups.models import Group, GroupKind, Membership
 from mulin.core.groups.queries import list_group_memberships
 from mulin.core.groups.table import build_member_export_rows
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.people.calling import build_call_cell
+from mulin.core.people.call_button import build_call_cell
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.queries import get_community_title
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, BulkAction, Cell, Column, Export, Link, Listing, SearchFilter, serve_list
 
 
@@ -47,7 +47,7 @@ def list_volunteer_teams(request: Request) -> HttpResponse:
         title=gettext_lazy("义工联合会"),
         subtitle=_("%(year)s 年，按社区排列，不排名") % {"year": year},
         rows=_select_volunteer_teams(viewer),
-        prepare=partial(served.compute_team_totals, year),
+        prepare=partial(totals.compute_team_totals, year),
         filters=[
             SearchFilter(_("名称"), ["name", "name_en"], storable=True),
             build_community_filter(viewer, KEEPER_PERMISSION),
@@ -73,7 +73,7 @@ def list_team_members(request: Request, uuid: UUID) -> HttpResponse:
     """List a volunteer team's members; individual hours appear only on their own cards."""
     viewer, now = request.viewer, timezone.now()
     row, today = gate.get_visible_or_404(_select_volunteer_teams(viewer), viewer, "read", uuid=uuid), to_local_date(now)
-    whole, may_edit = served.compute_team_totals(today.year, [row])[0][2], gate.has_permission(viewer, "edit", row)
+    whole, may_edit = totals.compute_team_totals(today.year, [row])[0][2], gate.has_permission(viewer, "edit", row)
     join = Action(
         _("新增队员"),
         lambda form: groups.add_group_member(
@@ -130,4 +130,4 @@ def download_team_roster(request: Request, uuid: UUID) -> HttpResponse:
     viewer, today = request.viewer, to_local_date(timezone.now())
     row = gate.get_visible_or_404(_select_volunteer_teams(viewer), viewer, "read", uuid=uuid)
     people = [member.person for member in list_group_memberships(row, today, viewer=viewer)]
-    return shared_paper.render_team_roster(row, people, today=today)
+    return group_paper.render_team_roster(row, people, today=today)

@@ -8,7 +8,7 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.timebank.models import Service
-from mulin.core.fields import TokenField
+from mulin.core.forms.fields import TokenField
 
 
 class _OnBehalfForm(forms.Form):

@@ -8,11 +8,11 @@ from datetime import date
 from django.utils.translation import gettext as _
 
 from mulin import canon
-from mulin.apps.timebank.book import build_ledger_policy
+from mulin.apps.timebank.ledger_store import build_ledger_policy
 from mulin.apps.timebank.models import Relation, RuleSet
 from mulin.apps.timebank.rules.packs import load_rule_packs
-from mulin.apps.timebank.rules.sentences import format_minutes
-from mulin.core.language import is_english_active
+from mulin.apps.timebank.rules.refusal_text import format_minutes
+from mulin.core.i18n.language import is_english_active
 from mulin.engines.ledger import Policy
 
 YEAR = 365  # days

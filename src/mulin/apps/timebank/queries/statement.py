@@ -11,7 +11,7 @@ from django.db.models import Q
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.timebank import book
+from mulin.apps.timebank import ledger_store
 from mulin.apps.timebank.models import Account, Posting, Service
 from mulin.engines.ledger import in_force, lapsing
 
@@ -73,7 +73,10 @@ class CardStatement:
 
 def compute_expired_minutes(account: int, now: datetime) -> int:
     """Return an account's minutes that have expired under today's rules; 0 if these rules have no expiry."""
-    rules, at = in_force(book.list_ledger_policies(), book.to_ledger_timestamp(now)), book.to_ledger_timestamp(now)
+    rules, at = (
+        in_force(ledger_store.list_ledger_policies(), ledger_store.to_ledger_timestamp(now)),
+        ledger_store.to_ledger_timestamp(now),
+    )
     if rules is None or rules.expiry_days is None:
         return 0
     rows: list[Any] = list(Posting.objects.filter(Q(src=account) | Q(dst=account)).order_by("number"))

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from mulin.apps.timebank.models import Service
-from mulin.core.language import choose_localized_name
+from mulin.core.i18n.language import choose_localized_name
 from mulin.engines.ledger import Policy, flaws
 
 FOLDER = Path(__file__).parent.parent / "packs"

@@ -15,20 +15,20 @@ from django.utils.translation import gettext as _
 from django.views.decorators.cache import never_cache
 
 from mulin.apps.timebank import paper
-from mulin.apps.timebank.actions import helping, objecting, proving
+from mulin.apps.timebank.actions import certificates, helping, objections
+from mulin.apps.timebank.forms.card_uses import CARD_USES, SELF_SERVICE_USES
 from mulin.apps.timebank.forms.helps import HelpRequestForm, HelpTimesForm, ObjectionForm
-from mulin.apps.timebank.forms.moves import CARD_USES, SELF_SERVICE_USES
 from mulin.apps.timebank.models import Application, Help, Holder
 from mulin.apps.timebank.queries import helps
 from mulin.apps.timebank.queries.statement import build_card_statement
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
 from mulin.core.people.queries import get_signed_in_resident
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, catch_refusal
-from mulin.core.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
 
 ROWS, APPLICATIONS_SHOWN = 10, 3
 OBJECTION_DISPLAY_PERIOD = timedelta(days=30)  # so long help she was given stays on her page, for her to object to
@@ -85,7 +85,7 @@ def request_hours_certificate(request: Request) -> HttpResponse:
     asked = request.POST.get("year", "")
     year = to_local_date(now).year - 1 if asked == "before" else helps.parse_year(asked, to_local_date(now))
     with refusal_as_message(request):
-        row = proving.issue_hours_certificate(person=get_signed_in_resident(viewer), year=year, by=viewer, now=now)
+        row = certificates.issue_hours_certificate(person=get_signed_in_resident(viewer), year=year, by=viewer, now=now)
         return redirect("timebank:proof_pdf", row.uuid)
     return redirect("timebank:mine")
 
@@ -127,7 +127,7 @@ def show_own_help(request: Request, uuid: UUID) -> HttpResponse:
     with catch_refusal() as tried:
         if request.method == "POST" and not objection.errors:
             if objection.is_bound:
-                objecting.object_to_help(row=row, by=viewer, now=timezone.now(), **objection.cleaned_data)
+                objections.object_to_help(row=row, by=viewer, now=timezone.now(), **objection.cleaned_data)
                 messages.success(request, _("记下了，社工今天会来问清楚。"))
                 return redirect("timebank:own_help", uuid)
             _handle_help_button(request.POST.get("do", ""), row, form, viewer)
@@ -138,6 +138,6 @@ def show_own_help(request: Request, uuid: UUID) -> HttpResponse:
         "side": _get_role_in_help(row, person),
         "form": form,
         "wrong": "" if form.errors else tried.why,
-        "objection": objection if objecting.can_object_to_help(row, timezone.now()) else None,
+        "objection": objection if objections.can_object_to_help(row, timezone.now()) else None,
     }
     return render(request, "timebank/own_help.html", context, status=get_form_status_code(request))

@@ -9,19 +9,19 @@ from django.shortcuts import render
 from django.utils import timezone
 
 from mulin import canon
-from mulin.apps.timebank import book, paper, shared_paper
-from mulin.apps.timebank.forms.proofs import CertificateNumberForm
+from mulin.apps.timebank import group_paper, ledger_store, paper
+from mulin.apps.timebank.forms.administration import CertificateNumberForm
 from mulin.apps.timebank.models import Head, Proof, RuleSet
-from mulin.apps.timebank.queries import served
+from mulin.apps.timebank.queries import totals
+from mulin.apps.timebank.queries.anchored_head import find_row_hash
 from mulin.apps.timebank.queries.helps import parse_year
 from mulin.apps.timebank.queries.rules import summarise_rule_set
-from mulin.apps.timebank.queries.sealed import find_row_hash
 from mulin.apps.timebank.rules.laws import list_legal_requirements
 from mulin.core import gate
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.people import proofs
+from mulin.core.people import certificates
 from mulin.core.records.days import to_local_date
-from mulin.core.submit import INVALID_FORM_STATUS
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import INVALID_FORM_STATUS
 
 
 @declare_page_access(everybody=True)
@@ -30,15 +30,15 @@ def show_timebank_overview(request: Request) -> HttpResponse:
     today = to_local_date(timezone.now())
     number = parse_year(request.GET.get("year", ""), today)
     rules = RuleSet.objects.filter(starts_on__lte=today).order_by("-starts_on").first()
-    whole, places = served.compute_year_totals(number)
+    whole, places = totals.compute_year_totals(number)
     context = {
         "year": number,
         "before": number - 1,
         "whole": whole,
         "places": places,
-        "pool": served.get_pool_balance(),
-        "pool_year": served.compute_pool_year(number),
-        "least": served.MIN_PUBLIC_HELPERS,
+        "pool": totals.get_pool_balance(),
+        "pool_year": totals.compute_pool_year(number),
+        "least": totals.MIN_PUBLIC_HELPERS,
         "rules": summarise_rule_set(rules) if rules else None,
         "laws": list_legal_requirements(),
         "head": Head.objects.first(),
@@ -52,7 +52,7 @@ def show_timebank_overview(request: Request) -> HttpResponse:
 def download_year_poster(request: Request) -> HttpResponse:
     """Return the PDF of the time bank's yearly totals, for the notice board."""
     today = to_local_date(timezone.now())
-    return shared_paper.render_year_poster(request, parse_year(request.GET.get("year", ""), today), today=today)
+    return group_paper.render_year_poster(request, parse_year(request.GET.get("year", ""), today), today=today)
 
 
 def _normalise_certificate_number(typed: str) -> str:
@@ -74,11 +74,11 @@ def check_certificate(request: Request) -> HttpResponse:
         if row is None:
             form.add_error("number", CertificateNumberForm.UNKNOWN)
         elif row.thread:
-            now_stands = proofs.recount_certificate_minutes(row)
+            now_stands = certificates.recount_certificate_minutes(row)
         else:
-            rows = served.select_credited_postings(row.first_on, row.last_on, str(row.person.uuid))
+            rows = totals.select_credited_postings(row.first_on, row.last_on, str(row.person.uuid))
             now_stands = sum(one.minutes for one in rows)
-            issued = book.to_ledger_timestamp(row.issued_at)
+            issued = ledger_store.to_ledger_timestamp(row.issued_at)
             # Hours credited after the issue must not hide that some of the certified ones were reversed.
             holds = sum(one.minutes for one in rows if one.at <= issued) >= row.minutes
     context = {

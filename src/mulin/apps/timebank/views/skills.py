@@ -12,19 +12,19 @@ from django.shortcuts import redirect, render
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.timebank.actions import offering
+from mulin.apps.timebank.actions import skills
 from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
 from mulin.apps.timebank.forms.skills import SkillOfferForm, SkillRequestForm
 from mulin.apps.timebank.models import Service, Skill
-from mulin.apps.timebank.queries.wanted import list_unmet_requests
+from mulin.apps.timebank.queries.open_requests import list_unmet_requests
 from mulin.core import gate
 from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
 from mulin.core.places.queries import get_community_title
 from mulin.core.refusals import Refusal
-from mulin.core.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
 
 ROWS = 20
 
@@ -53,7 +53,7 @@ def _handle_volunteer_button(request: Request) -> HttpResponse:
         if one is None:
             raise Refusal(_("这个忙已经有人帮了，谢谢您。"))
         me = Person.objects.get(uuid=viewer.person)
-        made = offering.volunteer_for_service(
+        made = skills.volunteer_for_service(
             person=me, service=one.service, path=one.path, by=viewer, now=timezone.now()
         )
         messages.success(request, _("谢谢您。%(place)s的社工会来跟您约时间。") % {"place": one.community})
@@ -70,7 +70,7 @@ def list_skills(request: Request) -> HttpResponse:
     if form and form.is_valid():
         with refusal_as_form_error(form):
             said = {name: form.cleaned_data[name] for name in ("called", "service", "words", "agreed", "key")}
-            offering.publish_skill(person=_get_person_acted_for(form, viewer), by=viewer, now=timezone.now(), **said)
+            skills.publish_skill(person=_get_person_acted_for(form, viewer), by=viewer, now=timezone.now(), **said)
             messages.success(request, _("登出来了。有邻居要请，社区会来约时间。"))
             return redirect("timebank:skills")
     rows = gate.filter_visible(Skill.objects.select_related("person"), viewer, "list").order_by("-pk")
@@ -88,14 +88,14 @@ def show_skill(request: Request, uuid: UUID) -> HttpResponse:
     viewer = request.viewer
     row = gate.get_visible_or_404(Skill.objects.select_related("person"), viewer, "read", uuid=uuid)
     if "withdraw" in request.POST:
-        offering.withdraw_skill(skill=row, by=viewer)
+        skills.withdraw_skill(skill=row, by=viewer)
         messages.success(request, _("撤下来了。"))
         return redirect("timebank:skills")
     form = None if str(row.person.uuid) == viewer.person else _build_skill_form(request, SkillRequestForm)
     if form and form.is_valid():
         with refusal_as_form_error(form):
             said = {name: form.cleaned_data[name] for name in ("words", "key")}
-            made = offering.request_skill(
+            made = skills.request_skill(
                 skill=row, person=_get_person_acted_for(form, viewer), by=viewer, now=timezone.now(), **said
             )
             messages.success(request, _("记下了。社区来约时间，帮完了记进对方的爱心储蓄卡。"))

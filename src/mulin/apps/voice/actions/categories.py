@@ -16,7 +16,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.actions.transition import matter_transaction
 from mulin.apps.voice.models import Category, Decision, Learnt, Matter
 from mulin.apps.voice.queries import categories
-from mulin.core import shared_cache
+from mulin.core.db import shared_cache
 from mulin.core.gate import Viewer
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal

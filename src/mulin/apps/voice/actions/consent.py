@@ -6,7 +6,7 @@ from datetime import datetime
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions.taking import get_represented_speaker, lock_voice, require_speaker_or_worker
+from mulin.apps.voice.actions.locking import get_represented_speaker, lock_voice, require_speaker_or_worker
 from mulin.apps.voice.models import Voice
 from mulin.core.events import ConsentWithdrawn
 from mulin.core.gate import Viewer

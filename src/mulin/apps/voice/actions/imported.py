@@ -9,7 +9,7 @@ from mulin.apps.voice.models import Voice
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.records.models import Entry
-from mulin.core.records.sealed import store_sealed_text
+from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.records.writing import write_to_register
 
 ELSEWHERE = "elsewhere"  # marks the entry that closed such a voice

@@ -10,27 +10,27 @@ from datetime import datetime, timedelta
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice import search
-from mulin.apps.voice.actions import passing_on, recordings, slips, speakers
+from mulin.apps.voice.actions import notifying, receipts, recordings, speakers
 from mulin.apps.voice.actions.consent import require_guardian_consent, set_words_public
-from mulin.apps.voice.actions.photos import Photo, delete_resident_attachments, store_resident_photos
-from mulin.apps.voice.actions.slips import Receipt
-from mulin.apps.voice.actions.taking import (
+from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH, NOWHERE, ProblemLocation, erase_voice_location
+from mulin.apps.voice.actions.locking import (
     get_represented_speaker,
     lock_voice,
     require_active_voice,
     require_speaker_or_worker,
 )
-from mulin.apps.voice.actions.whereabouts import MAX_LOCATION_LENGTH, NOWHERE, ProblemLocation, erase_voice_location
+from mulin.apps.voice.actions.photos import Photo, delete_resident_attachments, store_resident_photos
+from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.models import Channel, Correction, Posted, Voice, VoiceKind, WeChatLink
 from mulin.apps.voice.queries.petitions import list_sealed_letter_texts
 from mulin.apps.voice.rules.attachment_roles import ADDITION_RECORDING, REPORT_RECORDING
-from mulin.apps.voice.rules.tickets import redact_caller_details
-from mulin.apps.voice.rules.words import (
+from mulin.apps.voice.rules.text_cleaning import (
     RECORDING_PLACEHOLDER,
     clean_limited_text,
     format_recording_placeholder,
     strip_unstorable_characters,
 )
+from mulin.apps.voice.rules.tickets import redact_caller_details
 from mulin.core import gate
 from mulin.core.events import VoiceHeard, publish_event
 from mulin.core.gate import Viewer
@@ -41,9 +41,9 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import find_community_of_path, get_community_path
 from mulin.core.records import idempotency
 from mulin.core.records import search as search_index
+from mulin.core.records.audio import ValidatedRecording
 from mulin.core.records.days import to_local_date
-from mulin.core.records.sealed import erase_sealed_text, store_sealed_text
-from mulin.core.records.sound import ValidatedRecording
+from mulin.core.records.sealed_texts import erase_sealed_text, store_sealed_text
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal
 
@@ -173,7 +173,7 @@ def record_voice(
         if earlier is not None:
             voice = Voice.objects.select_related("thread", "place", "words").get(thread__number=earlier)
             # The secret is derived from the form token, so a repeated submission gets the same receipt.
-            return Receipt(voice, slips.derive_receipt_secret(earlier, key) if with_slip else "")
+            return Receipt(voice, receipts.derive_receipt_secret(earlier, key) if with_slip else "")
         thread = writer.open_thread(
             kind="voice",
             place_code=_place_code(place.path),
@@ -228,7 +228,7 @@ def record_voice(
         )
         found_by = search.join_search_text(sealed.text, spot["where"])
         search_index.index_search_text(search.VOICE, voice.pk, found_by, marks=search.build_community_tags(place.path))
-        slip = slips.issue_receipt(writer, voice, key=key) if with_slip else Receipt(voice, "")
+        slip = receipts.issue_receipt(writer, voice, key=key) if with_slip else Receipt(voice, "")
         idempotency.store_form_token_result(key, thread.number)
         publish_event(VoiceHeard(thread.number, place.path, channel, now))
         recordings.store_recording(thread, aloud, role=REPORT_RECORDING, now=now)
@@ -306,7 +306,7 @@ def close_waiting_voice(
     voice.save(update_fields=["state", "due_at"])
     line = writer.add_entry(voice.thread, verb, payload)
     writer.update_thread(voice.thread, state=state, due=None)
-    passing_on.notify_voice_speaker(voice, line, writer)
+    notifying.notify_voice_speaker(voice, line, writer)
     return voice
 
 

@@ -9,20 +9,20 @@ from uuid import UUID
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice import search
-from mulin.apps.voice.actions import promising
+from mulin.apps.voice.actions import commitments
 from mulin.apps.voice.actions.categories import record_category_decision
 from mulin.apps.voice.actions.confidential import forbid_naming_matter_callers
 from mulin.apps.voice.actions.intake import lock_voice
-from mulin.apps.voice.actions.joining import attach_voices_to_matter, lock_accompanying_voices
-from mulin.apps.voice.actions.opening import clean_matter_text, create_matter
+from mulin.apps.voice.actions.linking import attach_voices_to_matter, lock_accompanying_voices
+from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH
+from mulin.apps.voice.actions.matter_creation import clean_matter_text, create_matter
 from mulin.apps.voice.actions.projection import save_commitment_dates
 from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
-from mulin.apps.voice.actions.whereabouts import MAX_LOCATION_LENGTH
 from mulin.apps.voice.models import CallRequest, Matter, Voice
 from mulin.apps.voice.queries.routes import AssignmentReason
+from mulin.apps.voice.rules.commitments import NEAREST
 from mulin.apps.voice.rules.matter import HANDOVER_PHASES, Phase
-from mulin.apps.voice.rules.promising import NEAREST
-from mulin.apps.voice.rules.words import clean_limited_text
+from mulin.apps.voice.rules.text_cleaning import clean_limited_text
 from mulin.core import gate
 from mulin.core.events import MatterOpened, publish_event
 from mulin.core.gate import Viewer
@@ -152,8 +152,8 @@ def decide_extension_request(
     with matter_transaction(number, "matter.open", by=by, now=now) as transition:
         if by.groups & transition.state.owners:
             raise Refusal(_("申请延期的单位不能自己同意。"))
-        row, fact = promising.find_extension_request(transition, commitment), {"text": text.strip(), **NEAREST}
-        if agreed and promising.find_extension_requester(transition, row) == by.ref:
+        row, fact = commitments.find_extension_request(transition, commitment), {"text": text.strip(), **NEAREST}
+        if agreed and commitments.find_extension_requester(transition, row) == by.ref:
             raise Refusal(_("这次延期是您替单位提的，要请另一位同事来审核。"))
         if row is not None:
             day = row.wanted or transition.state.proposal or row.due

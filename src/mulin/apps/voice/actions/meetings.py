@@ -7,16 +7,16 @@ from collections.abc import Iterator
 from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import judging, passing_on
-from mulin.apps.voice.actions.clocks import compute_response_deadline, get_matter_response_class
+from mulin.apps.voice.actions import evaluations, notifying
+from mulin.apps.voice.actions.commitments import create_commitment
+from mulin.apps.voice.actions.deadlines import compute_response_deadline, get_matter_response_class
 from mulin.apps.voice.actions.intake import Speaker, lock_voice, record_voice
-from mulin.apps.voice.actions.joining import attach_voices_to_matter
+from mulin.apps.voice.actions.linking import attach_voices_to_matter
 from mulin.apps.voice.actions.matters import open_matter
-from mulin.apps.voice.actions.promising import create_commitment
 from mulin.apps.voice.actions.transition import MatterTransaction, forbid_speaker_addresses, lock_matter
 from mulin.apps.voice.models import Channel, Commitment, Evaluation, Matter, Voice, VoiceKind
+from mulin.apps.voice.queries.conflicts_of_interest import is_person_in_responsible_unit, is_speaker_in_responsible_unit
 from mulin.apps.voice.queries.routes import build_meeting_reason
-from mulin.apps.voice.queries.staff import is_person_in_responsible_unit, is_speaker_in_responsible_unit
 from mulin.apps.voice.rules.matter import ANSWERING, JUDGING, LIVE, Phase
 from mulin.core import events
 from mulin.core.events import (
@@ -145,13 +145,13 @@ def list_agenda_speakers(topics: AgendaTopics) -> Iterator[Recipient]:
     """Yield, as recipients, the speakers of the matters and voices on a meeting's agenda."""
     homes = {number: _resolve_merged_number(number) for number in topics.numbers}
     if matters := [home for home in homes.values() if home]:
-        behind = passing_on.ACTIVE_VOICES.filter(links__matter__thread__number__in=matters, links__undone_at=None)
+        behind = notifying.ACTIVE_VOICES.filter(links__matter__thread__number__in=matters, links__undone_at=None)
         yield from (
-            Recipient(draft, passing_on.APP, follows_matter=True) for draft in passing_on.build_speaker_drafts(behind)
+            Recipient(draft, notifying.APP, follows_matter=True) for draft in notifying.build_speaker_drafts(behind)
         )
     if others := [number for number, home in homes.items() if not home]:
-        alone = passing_on.ACTIVE_VOICES.filter(thread__number__in=others)
-        yield from (Recipient(draft, passing_on.APP) for draft in passing_on.build_speaker_drafts(alone))
+        alone = notifying.ACTIVE_VOICES.filter(thread__number__in=others)
+        yield from (Recipient(draft, notifying.APP) for draft in notifying.build_speaker_drafts(alone))
 
 
 def _assign_to_resolution_unit(transition: MatterTransaction, unit: Group, event: ResolutionInForce) -> None:
@@ -179,7 +179,7 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
         return
     with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
         transition = lock_matter(writer, home)
-        judging.forbid_answer_recorder(event.by, transition)
+        evaluations.forbid_answer_recorder(event.by, transition)
         wrote = any(ref in transition.state.writers for ref in event.logins)
         if wrote or is_person_in_responsible_unit(event.person, transition.matter, transition.state):
             raise Refusal(_("这位在办这件事的单位做事，或者替单位记过答复，不参加评议。"))
@@ -207,7 +207,7 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
             or is_speaker_in_responsible_unit(voice, transition.matter, state)
         ):
             continue
-        judging.record_evaluation(
+        evaluations.record_evaluation(
             voice=number,
             heard=event.heard,
             solved=event.solved,

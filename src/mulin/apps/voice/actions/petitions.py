@@ -14,8 +14,8 @@ from django.http import Http404
 from django.shortcuts import get_object_or_404
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions.passing_on import APP
-from mulin.apps.voice.actions.taking import lock_voice, require_active_voice
+from mulin.apps.voice.actions.locking import lock_voice, require_active_voice
+from mulin.apps.voice.actions.notifying import APP
 from mulin.apps.voice.models import Petition, PetitionRule, Voice
 from mulin.apps.voice.queries import petitions as queries
 from mulin.apps.voice.rules import petition as rules
@@ -26,7 +26,7 @@ from mulin.core.notifications import actions as notifications
 from mulin.core.records import idempotency
 from mulin.core.records.calendar import VERB
 from mulin.core.records.days import to_local_date
-from mulin.core.records.sealed import store_sealed_text
+from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import require
 

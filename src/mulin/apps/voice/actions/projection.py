@@ -8,7 +8,7 @@ from typing import Any
 
 from mulin.apps.voice.models import Commitment, Matter, Round
 from mulin.apps.voice.rules import matter as rules
-from mulin.apps.voice.rules.clock import to_deadline_day
+from mulin.apps.voice.rules.deadlines import to_deadline_day
 from mulin.apps.voice.rules.state import RoundState as Turn
 from mulin.core.groups.models import Group
 from mulin.core.records.days import to_local_date

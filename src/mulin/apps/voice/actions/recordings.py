@@ -13,15 +13,15 @@ from datetime import datetime
 
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.voice.actions.taking import lock_voice
+from mulin.apps.voice.actions.locking import lock_voice
 from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES
 from mulin.core import jobs, storage
 from mulin.core.gate import SYSTEM
 from mulin.core.jobs.work import JobRun
-from mulin.core.records import attachments, file_removal, sound
+from mulin.core.records import attachments, audio, file_removal
+from mulin.core.records.audio import ValidatedRecording
 from mulin.core.records.checks import Finding
 from mulin.core.records.models import Attachment, Entry, Thread
-from mulin.core.records.sound import ValidatedRecording
 from mulin.core.records.writing import write_to_register
 
 CONVERT = "voice.convert_recording"
@@ -29,7 +29,7 @@ CONVERT = "voice.convert_recording"
 
 def check_recording(recording: bytes | ValidatedRecording | None) -> ValidatedRecording | None:
     """Check a recording, if there is one, before anything is locked."""
-    return None if recording is None else sound.validate_recording(recording)
+    return None if recording is None else audio.validate_recording(recording)
 
 
 def build_recording_payload(recording: ValidatedRecording | None) -> dict[str, str]:
@@ -52,7 +52,7 @@ def store_recording(thread: Thread, recording: ValidatedRecording | None, *, rol
     if recording is None:
         return
     name = uuid.uuid4()
-    file = _store_recording_file(name, recording, sound.SUFFIXES[recording.content_type])
+    file = _store_recording_file(name, recording, audio.SUFFIXES[recording.content_type])
     Attachment.objects.create(uuid=name, thread=thread, role=role, audience=Attachment.WORDS, at=now, **file)
     jobs.enqueue_job(CONVERT, by=SYSTEM, now=now, facts={"recording": str(name)})
 
@@ -64,7 +64,7 @@ def _convert_recording(work: JobRun) -> None:
         return
     with work.held():
         original = storage.read_file(row.path)
-        converted = None if original is None else sound.convert_to_aac(original)
+        converted = None if original is None else audio.convert_to_aac(original)
     if converted is None:
         return
     with work.step(converted=True), write_to_register(by=SYSTEM, now=work.now()) as writer:

@@ -14,8 +14,8 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.models import RateRule, ResponseClass
 from mulin.apps.voice.queries import rates
-from mulin.apps.voice.queries.classes import KEY
-from mulin.core import shared_cache
+from mulin.apps.voice.queries.response_classes import KEY
+from mulin.core.db import shared_cache
 from mulin.core.gate import Viewer
 from mulin.core.records.calendar import VERB
 from mulin.core.records.days import to_local_date

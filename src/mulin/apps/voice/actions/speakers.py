@@ -13,11 +13,11 @@ from django.db.models import Q
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import judging, marking
-from mulin.apps.voice.actions.taking import lock_voice, require_active_voice
+from mulin.apps.voice.actions import evaluations, speaker_marks
+from mulin.apps.voice.actions.locking import lock_voice, require_active_voice
 from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter
 from mulin.apps.voice.models import Matter, Voice
-from mulin.apps.voice.queries.staff import is_viewer_in_responsible_unit
+from mulin.apps.voice.queries.conflicts_of_interest import is_viewer_in_responsible_unit
 from mulin.apps.voice.rules.matter import JUDGING, LIVE
 from mulin.core import events, gate
 from mulin.core.events import PeopleMoved
@@ -46,9 +46,9 @@ def refresh_matter_speakers(
     """
     for number in _list_unsettled_matter_numbers(voices):
         transition = lock_matter(writer, number)
-        if marking.update_speaker_marks(transition, judge=judge, unjudged=unjudged):
+        if speaker_marks.update_speaker_marks(transition, judge=judge, unjudged=unjudged):
             if transition.state.phase in JUDGING:
-                judging.recompute_matter_outcome(transition)
+                evaluations.recompute_matter_outcome(transition)
             transition.save_and_notify()
 
 

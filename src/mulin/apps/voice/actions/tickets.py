@@ -12,11 +12,11 @@ from mulin.apps.voice import search
 from mulin.apps.voice.actions import intake, speakers
 from mulin.apps.voice.actions.confidential import conceal_caller
 from mulin.apps.voice.actions.intake import FIRST_RESPONSE_TIME, Speaker
-from mulin.apps.voice.actions.taking import lock_voice, require_active_voice
+from mulin.apps.voice.actions.location import ProblemLocation
+from mulin.apps.voice.actions.locking import lock_voice, require_active_voice
 from mulin.apps.voice.actions.transition import MatterTransaction
-from mulin.apps.voice.actions.whereabouts import ProblemLocation
 from mulin.apps.voice.models import Channel, Voice
-from mulin.apps.voice.queries.locating import find_place_by_description
+from mulin.apps.voice.queries.location import find_place_by_description
 from mulin.apps.voice.rules.tickets import TICKET_DUE_SET, TICKET_REPLY_SAVED, normalise_ticket_number
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -24,7 +24,7 @@ from mulin.core.notifications import actions as notifications
 from mulin.core.places.models import Place
 from mulin.core.records import idempotency
 from mulin.core.records import search as search_index
-from mulin.core.records.sealed import store_sealed_text
+from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal
 

@@ -11,11 +11,11 @@ from typing import Any
 from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import marking, passing_on
+from mulin.apps.voice.actions import notifying, speaker_marks
 from mulin.apps.voice.actions.projection import save_matter_state
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules import matter as rules
-from mulin.apps.voice.rules.doors import find_disclosed_door_path, find_door_numbers, find_doors_in_payload
+from mulin.apps.voice.rules.door_numbers import find_disclosed_door_path, find_door_numbers, find_doors_in_payload
 from mulin.apps.voice.rules.speakers import SpeakerMark, compute_speaker_marks
 from mulin.apps.voice.rules.state import RoundState
 from mulin.core import gate
@@ -80,12 +80,12 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
 
     def save_and_notify(self) -> Matter:
         """Save the matter's columns and notify its speakers; call this once, after the last entry."""
-        if any(line.verb in marking.CHANGING for line in self.new_entries):
-            marking.update_speaker_marks(self)
+        if any(line.verb in speaker_marks.CHANGING for line in self.new_entries):
+            speaker_marks.update_speaker_marks(self)
         save_matter_state(self.writer, self.matter, self.state, self.saved_rounds)
-        marking.save_speaker_marks(self.matter, self.saved_marks, now := compute_speaker_marks(self.state))
+        speaker_marks.save_speaker_marks(self.matter, self.saved_marks, now := compute_speaker_marks(self.state))
         self.saved_rounds, self.saved_marks = self.state.rounds, now
-        passing_on.notify_matter_speakers(self.matter, self.new_entries, self.writer)
+        notifying.notify_matter_speakers(self.matter, self.new_entries, self.writer)
         self.new_entries = []
         return self.matter
 

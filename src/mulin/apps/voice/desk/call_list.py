@@ -14,15 +14,15 @@ from django.utils.translation import gettext_noop, ngettext, pgettext
 
 from mulin.apps.voice.desk.deadlines import build_deadline_cell
 from mulin.apps.voice.desk.list_filters import build_place_filter
-from mulin.apps.voice.forms.judging import SATISFACTION_CHOICES
+from mulin.apps.voice.forms.evaluations import SATISFACTION_CHOICES
 from mulin.apps.voice.queries import voices
+from mulin.apps.voice.queries.call_list import list_callable_now, list_evaluations_recorded_today, list_speakers_to_call
 from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
-from mulin.apps.voice.queries.ringing import list_callable_now, list_evaluations_recorded_today, list_speakers_to_call
 from mulin.apps.voice.table import iter_call_list_rows
 from mulin.core.gate import Viewer
-from mulin.core.language import format_deadline
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.i18n.language import format_deadline
 from mulin.core.places.queries import get_community_title
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Cell,
     ChoiceFilter,

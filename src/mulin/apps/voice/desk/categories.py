@@ -15,14 +15,14 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.actions.categories import EDIT, GO_BACK, activate_classifier_version, set_category
-from mulin.apps.voice.actions.learning import VERSIONS_KEPT, parse_confusion_matrix
+from mulin.apps.voice.actions.classifier_training import VERSIONS_KEPT, parse_confusion_matrix
 from mulin.apps.voice.forms.rules import CategoryForm, NewCategoryForm
 from mulin.apps.voice.models import Category, Decision, Learnt
 from mulin.apps.voice.queries import categories
-from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.exports.disclosure import NOBODY
 from mulin.core.records.days import to_local_date
-from mulin.core.submit import refusal_as_message
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import (
     Action,
     ActionSubject,

@@ -15,29 +15,29 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.voice.actions import intake, slips
-from mulin.apps.voice.actions.mistaken import replace_mistyped_voice
-from mulin.apps.voice.actions.slips import Receipt
-from mulin.apps.voice.actions.whereabouts import parse_problem_location
-from mulin.apps.voice.desk.who_spoke import Unclear, identify_speaker
+from mulin.apps.voice.actions import intake, receipts
+from mulin.apps.voice.actions.location import parse_problem_location
+from mulin.apps.voice.actions.receipts import Receipt
+from mulin.apps.voice.actions.voiding import replace_mistyped_voice
+from mulin.apps.voice.desk.speaker_lookup import Unclear, identify_speaker
 from mulin.apps.voice.forms import IntakeForm
 from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.paper import build_receipt_disclosure, build_receipt_url, render_receipts_pdf
 from mulin.apps.voice.queries import voices
-from mulin.apps.voice.queries.alike import MAX_TYPED_CHARACTERS, find_similar_items
-from mulin.apps.voice.queries.sheets import format_receipt_address, get_receipt_subjects, sort_for_delivery
+from mulin.apps.voice.queries.paper_forms import format_receipt_address, get_receipt_subjects, sort_for_delivery
+from mulin.apps.voice.queries.similar import MAX_TYPED_CHARACTERS, find_similar_items
 from mulin.core import gate
-from mulin.core.exports import render_printout
-from mulin.core.fields import TokenForm
+from mulin.core.exports.disclosure import render_printout
+from mulin.core.forms.fields import TokenForm
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path, list_communities
 from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.refusals import Refusal
-from mulin.core.submit import refusal_as_form_error
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import refusal_as_form_error
 from mulin.core.workbench import Action, ActionSubject, serve_action
 from mulin.core.workbench.action_pages import get_requested_action
 
@@ -242,7 +242,7 @@ def _serve_reprint(request: Request, stack: uuid.UUID) -> HttpResponse:
         wanted, key = sort_for_delivery(numbers, named_only=form.cleaned_data["named_only"]), form.cleaned_data["key"]
         if not wanted:
             raise Refusal(_("这几张都是匿名的，没有要印的。"))
-        made = slips.issue_receipts_for_printing(
+        made = receipts.issue_receipts_for_printing(
             numbers=wanted, by=request.viewer, now=timezone.now(), key=key, reason=_("补发")
         )
         if not made:
@@ -277,7 +277,7 @@ def print_voice_receipts(request: Request) -> HttpResponse:
     if named_only and not numbers:
         messages.info(request, _("这几张都是匿名的，没有要印的。"))
         return redirect("voice:intake")
-    made = slips.issue_receipts_for_printing(
+    made = receipts.issue_receipts_for_printing(
         numbers=numbers,
         by=viewer,
         now=timezone.now(),

@@ -17,10 +17,10 @@ from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries import matter_filters as conditions
 from mulin.apps.voice.queries.matters import MatterFilters, list_visible_matters, search_matters
 from mulin.core.groups.models import Group
-from mulin.core.pages import Request
 from mulin.core.places import list_filters
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.queries import clean_public_place_path, list_permitted_places
+from mulin.core.web.pages import Request
 from mulin.core.workbench import ChoiceFilter, DateFilter, SearchFilter, build_any_choice_filter
 from mulin.core.workbench.columns import Rows
 from mulin.core.workbench.filters import Filter

@@ -13,23 +13,23 @@ from django.contrib import messages
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import answering, categories, clocks, joining, matters, urging
+from mulin.apps.voice.actions import categories, deadlines, linking, matters, reminders, unit_actions
 from mulin.apps.voice.actions.photos import read_uploaded_photos
-from mulin.apps.voice.desk import matter_forms, relaying
-from mulin.apps.voice.desk.relaying import read_relayed_answer
-from mulin.apps.voice.desk.sentences import with_saved_replies
-from mulin.apps.voice.forms import build_words_form, working
-from mulin.apps.voice.forms.urging import EndSupervisionForm, SuperviseForm, UrgeForm
+from mulin.apps.voice.desk import matter_forms, relayed_answers
+from mulin.apps.voice.desk.relayed_answers import read_relayed_answer
+from mulin.apps.voice.desk.saved_phrases import with_saved_replies
+from mulin.apps.voice.forms import build_words_form, matter_handling
+from mulin.apps.voice.forms.reminders import EndSupervisionForm, SuperviseForm, UrgeForm
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries.matters import find_matter_by_number
-from mulin.apps.voice.rules.accepting import HANDOVER_PHASES
+from mulin.apps.voice.rules.handovers import HANDOVER_PHASES
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.apps.voice.rules.state import ANSWERING
 from mulin.core import gate
-from mulin.core.language import format_deadline
-from mulin.core.pages import Request
+from mulin.core.i18n.language import format_deadline
 from mulin.core.records.numbering import parse_register_number
-from mulin.core.submit import refusal_as_message
+from mulin.core.web.pages import Request
+from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import Action
 
 ACTIONS_WITH_SAVED_REPLIES = ("reply", "report", "decline", "explain")  # saved replies are offered for these
@@ -57,7 +57,7 @@ class MatterActions:
     def build(self) -> Actions:
         """Return the actions that the viewer is permitted, in menu order."""
         groups = (
-            (urging.STEER, self._build_supervision_actions),
+            (reminders.STEER, self._build_supervision_actions),
             ("reply", self._build_reply_actions),
             ("matter.open", self._build_dispatch_actions),
             ("answer", self._build_acceptance_actions),
@@ -91,7 +91,7 @@ class MatterActions:
             note=note,
             frequent=name in FREQUENT,
             run=run,
-            form=lambda *data: relaying.add_relay_fields(action.form(*data), name, self.matter, self.viewer),
+            form=lambda *data: relayed_answers.add_relay_fields(action.form(*data), name, self.matter, self.viewer),
             success=action.success and _("已保存：%(what)s") % {"what": action.label},
         )
         return with_saved_replies(self.request, done) if name in ACTIONS_WITH_SAVED_REPLIES else done
@@ -114,12 +114,12 @@ class MatterActions:
 
     def _build_supervision_actions(self) -> Actions:
         live, watched = self.matter.phase in LIVE, bool(getattr(self.matter, "watched", False))
-        follow, watch = partial(Action, group=_("跟进")), self._bind_all_fields(urging.supervise_matter)
+        follow, watch = partial(Action, group=_("跟进")), self._bind_all_fields(reminders.supervise_matter)
         public = _("督办要求公开，到检查日期会列入街道的待办。")
         return {
             "urge": follow(
                 _("催办"),
-                self._bind_all_fields(urging.urge_matter_holder),
+                self._bind_all_fields(reminders.urge_matter_holder),
                 UrgeForm,
                 offered=live and self.matter.paused_until is None,
                 icon="megaphone",
@@ -129,7 +129,7 @@ class MatterActions:
             "look": follow(_("继续督办"), watch, SuperviseForm, offered=live and watched, icon="eye", note=public),
             "unwatch": follow(
                 _("结束督办"),
-                self._bind_all_fields(urging.end_matter_supervision),
+                self._bind_all_fields(reminders.end_matter_supervision),
                 EndSupervisionForm,
                 offered=watched,
                 icon="eye-off",
@@ -139,7 +139,7 @@ class MatterActions:
     def _build_reply_actions(self) -> Actions:
         reply = Action(
             _("答复反映人"),
-            self._bind_fields(answering.reply_to_evaluation, "text", "key"),
+            self._bind_fields(unit_actions.reply_to_evaluation, "text", "key"),
             build_words_form(_("答复内容（公开）")),
             offered=self.matter.phase != Phase.MERGED,
             note=_("答复公开，反映人打开回执就能看到，不能撤回。"),
@@ -150,7 +150,7 @@ class MatterActions:
 
     def _build_dispatch_actions(self) -> Actions:
         matter, follow = self.matter, partial(Action, group=_("跟进"))
-        steers = matter.phase == Phase.RETURNED and gate.has_permission(self.viewer, urging.STEER, matter)
+        steers = matter.phase == Phase.RETURNED and gate.has_permission(self.viewer, reminders.STEER, matter)
 
         def review(form: Any) -> None:
             matters.decide_extension_request(
@@ -179,8 +179,8 @@ class MatterActions:
             ),
             "pause": follow(
                 _("挂起（暂停计时）"),
-                self._bind_all_fields(clocks.pause_matter_clock),
-                working.PauseForm,
+                self._bind_all_fields(deadlines.pause_matter_clock),
+                matter_handling.PauseForm,
                 offered=matter.phase in ANSWERING and matter.paused_until is None and not self.holds,
                 note=_("理由和日期公开，到期自动恢复计时。"),
                 button=_("挂起"),
@@ -188,7 +188,7 @@ class MatterActions:
             ),
             "resume": follow(
                 _("恢复计时"),
-                self._bind_all_fields(clocks.resume_matter_clock),
+                self._bind_all_fields(deadlines.resume_matter_clock),
                 offered=matter.paused_until is not None,
                 note=_("办理时限只顺延已经挂起的天数。"),
                 icon="clock",
@@ -197,7 +197,7 @@ class MatterActions:
 
     def _undo_acceptance(self, _form: Any) -> None:
         with refusal_as_message(self.request):
-            told = answering.undo_acceptance(**self.call)
+            told = unit_actions.undo_acceptance(**self.call)
             said = _("撤回了。已经听说的人，会再告诉一声。") if told else _("撤回了，还没有通知过反映的人。")
             messages.success(self.request, said)
 
@@ -206,14 +206,14 @@ class MatterActions:
 
         def promise(form: Any) -> None:
             data = form.cleaned_data
-            answering.make_commitment(
+            unit_actions.make_commitment(
                 **self.call, what=data["text"], due=data["due"], key=data["key"], told=read_relayed_answer(data)
             )
 
         return {
             "accept": answer(
                 _("签收"),
-                self._bind_fields(answering.accept_matter, relayed=True),
+                self._bind_fields(unit_actions.accept_matter, relayed=True),
                 offered=matter.phase == Phase.ASKED,
                 note=_("签收后公开记在这家单位名下，反映人会收到通知，办理时限不变。十分钟内可以撤回。"),
                 icon="check",
@@ -229,7 +229,7 @@ class MatterActions:
             ),
             "call": Action(
                 _("请社区联系反映人"),
-                self._bind_fields(answering.request_call_to_speaker, "text", "key"),
+                self._bind_fields(unit_actions.request_call_to_speaker, "text", "key"),
                 build_words_form(_("要问反映人什么（不公开）"), _("窗口的社工看得到。")),
                 offered=matter.phase in LIVE,
                 note=_("单位看不到反映人是谁。社区联系以后，会把结果写回来。"),
@@ -248,15 +248,15 @@ class MatterActions:
         return {
             "report": answer(
                 _("反馈进展"),
-                lambda form: answering.report_matter_progress(**read_proof(form)),
-                working.ProgressForm,
+                lambda form: unit_actions.report_matter_progress(**read_proof(form)),
+                matter_handling.ProgressForm,
                 offered=matter.phase in {*ANSWERING, Phase.MEETING},
                 note=_("文字和照片公开，照片里的地点和相机信息会去掉。"),
                 icon="pencil-line",
             ),
             "deliver": answer(
                 _("办结"),
-                lambda form: answering.deliver_commitment(
+                lambda form: unit_actions.deliver_commitment(
                     commitment=uuid.UUID(form.cleaned_data["commitment"]),
                     without_photo=form.cleaned_data["without_photo"],
                     **read_proof(form),
@@ -268,7 +268,7 @@ class MatterActions:
             ),
             "propose": answer(
                 _("申请延期"),
-                self._bind_all_fields(answering.propose_commitment_date),
+                self._bind_all_fields(unit_actions.propose_commitment_date),
                 partial(matter_forms.build_extension_form, matter),
                 offered=matter.phase == Phase.PROMISED,
                 note=_("两个日期都公开。社区同意以前，过了原来的日期仍算逾期。"),
@@ -281,7 +281,7 @@ class MatterActions:
         return {
             "plan": answer(
                 _("列入计划"),
-                self._bind_fields(answering.set_next_milestone, "text", "due", "key", relayed=True),
+                self._bind_fields(unit_actions.set_next_milestone, "text", "due", "key", relayed=True),
                 partial(matter_forms.build_plan_form, matter),
                 offered=matter.phase in ANSWERING - {Phase.PROMISED},
                 note=_("一时办不了的，写明下一步和日期。内容公开，事项仍算在办。"),
@@ -289,7 +289,7 @@ class MatterActions:
             ),
             "handover": answer(
                 _("转派"),
-                self._bind_all_fields(answering.propose_handover),
+                self._bind_all_fields(unit_actions.propose_handover),
                 partial(matter_forms.build_handover_form, matter),
                 offered=matter.phase in HANDOVER_PHASES and matter.handover == "",
                 note=_("对方签收以前，仍由原单位负责，办理时限不变。"),
@@ -297,7 +297,7 @@ class MatterActions:
             ),
             "decline": answer(
                 _("退单"),
-                lambda form: answering.decline_matter(
+                lambda form: unit_actions.decline_matter(
                     **self.call, reason=form.cleaned_data["text"], told=read_relayed_answer(form.cleaned_data)
                 ),
                 build_words_form(_("退单理由（公开）")),
@@ -307,8 +307,8 @@ class MatterActions:
             ),
             "explain": answer(
                 _("无法办理"),
-                self._bind_fields(answering.explain_cannot_be_done, "text", "ground"),
-                working.ExplainForm,
+                self._bind_fields(unit_actions.explain_cannot_be_done, "text", "ground"),
+                matter_handling.ExplainForm,
                 offered=matter.phase in ANSWERING,
                 note=_("原因和依据公开，随后回访反映人；反映人不接受的，提级重办。"),
                 button=_("提交说明"),
@@ -319,13 +319,13 @@ class MatterActions:
     def _build_handover_answer_action(self) -> Action:
         def take(form: Any) -> None:
             data = form.cleaned_data
-            answering.answer_handover(**self.call, agreed=data["agreed"] == "yes", text=data["text"])
+            unit_actions.answer_handover(**self.call, agreed=data["agreed"] == "yes", text=data["text"])
 
         own_offer = self.holds and self.matter.handover not in self.viewer.groups
         return Action(
             _("答复转派"),
             take,
-            working.AnswerHandoverForm,
+            matter_handling.AnswerHandoverForm,
             offered=gate.has_permission(self.viewer, "take", self.matter) and not own_offer,
             note=_("签收后由这家单位负责，反映人会收到通知，办理时限不变。十分钟内可以撤回。"),
             icon="check",
@@ -337,13 +337,13 @@ class MatterActions:
         merged, by, now = matter.phase == Phase.MERGED, self.viewer, self.call["now"]
 
         def merge(form: Any) -> None:
-            joining.merge_matters(
+            linking.merge_matters(
                 **self.call, into=parse_register_number(form.cleaned_data["number"]), reason=form.cleaned_data["reason"]
             )
 
         def unlink(form: Any) -> None:
             voice, reason = parse_register_number(form.cleaned_data["number"]), form.cleaned_data["reason"]
-            joining.unlink_voice_from_matter(voice=voice, matter=matter.thread.number, reason=reason, by=by, now=now)
+            linking.unlink_voice_from_matter(voice=voice, matter=matter.thread.number, reason=reason, by=by, now=now)
 
         return {
             "edit": tidy(
@@ -358,7 +358,7 @@ class MatterActions:
             "category": tidy(
                 _("修改类别"),
                 self._bind_all_fields(categories.recategorise_matter),
-                partial(working.RecategoriseForm, initial={"category": matter.category}),
+                partial(matter_handling.RecategoriseForm, initial={"category": matter.category}),
                 offered=not merged,
                 icon="layers",
             ),
@@ -372,14 +372,14 @@ class MatterActions:
             ),
             "unmerge": tidy(
                 _("取消合并"),
-                self._bind_all_fields(joining.unmerge_matter),
-                working.PublicReasonForm,
+                self._bind_all_fields(linking.unmerge_matter),
+                matter_handling.PublicReasonForm,
                 offered=merged,
                 icon="split",
             ),
             "split": tidy(
                 _("拆分"),
-                self._bind_all_fields(joining.split_matter),
+                self._bind_all_fields(linking.split_matter),
                 partial(matter_forms.build_split_form, matter),
                 offered=matter.voice_count > 1 and not merged,
                 note=_("勾选的诉求另立一个事项，有自己的编号。"),

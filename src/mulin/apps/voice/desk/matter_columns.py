@@ -15,9 +15,9 @@ from mulin.apps.voice.desk.deadlines import build_deadline_cell
 from mulin.apps.voice.models import Channel, Matter
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.matter_filters import HOTLINE, match_matter_source
-from mulin.apps.voice.queries.step import get_staff_status
+from mulin.apps.voice.queries.status_labels import get_staff_status
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Phase
-from mulin.core.language import format_deadline
+from mulin.core.i18n.language import format_deadline
 from mulin.core.places.queries import get_community_title
 from mulin.core.records.days import end_of_day, to_local_date
 from mulin.core.workbench import Cell, Column

@@ -10,17 +10,17 @@ from django import forms
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.forms import working
+from mulin.apps.voice.forms import matter_handling
 from mulin.apps.voice.models import Commitment, Matter
-from mulin.apps.voice.queries import classes, routes
-from mulin.apps.voice.queries.alike import find_similar_items
+from mulin.apps.voice.queries import response_classes, routes
 from mulin.apps.voice.queries.matters import list_matter_commitments
+from mulin.apps.voice.queries.similar import find_similar_items
 from mulin.apps.voice.queries.voices import list_splittable_voices
-from mulin.apps.voice.rules.clock import to_deadline_day
+from mulin.apps.voice.rules.deadlines import to_deadline_day
 from mulin.apps.voice.rules.matter import Phase
 from mulin.core.gate import ANONYMOUS
 from mulin.core.groups.queries import list_units_for_place
-from mulin.core.language import format_short_date
+from mulin.core.i18n.language import format_short_date
 
 
 def _list_open_commitment_choices(matter: Matter, wanted: Callable[[Commitment], bool] = bool) -> list[tuple[str, str]]:
@@ -37,7 +37,7 @@ def _describe_date_limit(matter: Matter) -> str:
     if matter.phase != Phase.PROMISED and matter.due_at is not None and matter.due_at <= timezone.now():
         late = _("已经过了办理时限 %(day)s：新的日子要社区同意，同意以前仍算逾期。")
         return late % {"day": format_short_date(to_deadline_day(matter.due_at))}
-    days = classes.get_max_promise_days(matter)
+    days = response_classes.get_max_promise_days(matter)
     if matter.phase in {Phase.PROMISED, Phase.PLANNED}:
         return _("从第一次说定日子那天算起，超过 %(days)s 天的，或者同一件事往后推的，要社区同意。") % {"days": days}
     last = format_short_date(timezone.localdate() + timedelta(days=days))
@@ -51,46 +51,48 @@ def _list_splittable_voices(matter: Matter) -> list[tuple[str, str]]:
 
 def build_promise_form(matter: Matter, *sent: Any) -> forms.Form:
     """Build the form in which a unit commits to a due date (承诺时限)."""
-    return working.PromiseForm(*sent, rule=_describe_date_limit(matter))
+    return matter_handling.PromiseForm(*sent, rule=_describe_date_limit(matter))
 
 
 def build_plan_form(matter: Matter, *sent: Any) -> forms.Form:
     """Build the form for marking a matter as planned (列入计划)."""
-    return working.PlanForm(*sent, rule=_describe_date_limit(matter))
+    return matter_handling.PlanForm(*sent, rule=_describe_date_limit(matter))
 
 
 def build_deliver_form(matter: Matter, *sent: Any) -> forms.Form:
     """Build the form for reporting a commitment as delivered (办结)."""
-    return working.DeliverForm(*sent, commitments=_list_open_commitment_choices(matter))
+    return matter_handling.DeliverForm(*sent, commitments=_list_open_commitment_choices(matter))
 
 
 def build_extension_form(matter: Matter, *sent: Any) -> forms.Form:
     """Build the form for requesting a deadline extension (申请延期)."""
-    return working.RescheduleForm(*sent, commitments=_list_open_commitment_choices(matter))
+    return matter_handling.RescheduleForm(*sent, commitments=_list_open_commitment_choices(matter))
 
 
 def build_review_form(matter: Matter, *sent: Any) -> forms.Form:
     """Build the form for approving or refusing an extension (审核延期)."""
-    return working.ReviewExtensionForm(*sent, commitments=_list_open_commitment_choices(matter, lambda row: row.asks))
+    return matter_handling.ReviewExtensionForm(
+        *sent, commitments=_list_open_commitment_choices(matter, lambda row: row.asks)
+    )
 
 
 def build_assign_form(matter: Matter, *sent: Any) -> forms.Form:
     """Build the form for assigning a matter (派单), suggesting the unit that the routes name."""
     units = list_units_for_place(matter.place_path)
     found = routes.suggest_units(matter.place_path, [matter.category], units=units, day=timezone.localdate())
-    return working.AssignUnitForm(*sent, units=units, suggested=found[matter.category])
+    return matter_handling.AssignUnitForm(*sent, units=units, suggested=found[matter.category])
 
 
 def build_handover_form(matter: Matter, *sent: Any) -> forms.Form:
     """Build the form for handing a matter over to another unit (转派)."""
-    return working.HandOverForm(
+    return matter_handling.HandOverForm(
         *sent, units=[one for one in list_units_for_place(matter.place_path) if one != matter.holder]
     )
 
 
 def build_edit_form(matter: Matter, *sent: Any) -> forms.Form:
     """Build the form for editing a matter's title and description."""
-    form = working.EditMatterForm(*sent)
+    form = matter_handling.EditMatterForm(*sent)
     form.initial = {**vars(matter), "based_on": matter.version}
     return form
 
@@ -105,7 +107,7 @@ def build_merge_form(matter: Matter, *sent: Any) -> forms.Form:
         else []
     )
     choices = [(one.number, f"{one.number} · {one.row.title}") for one in near if isinstance(one.row, Matter)]
-    form = working.MergeForm(*sent, near=choices)
+    form = matter_handling.MergeForm(*sent, near=choices)
     if matter.phase == Phase.PROMISED:
         form.fields["reason"].help_text = _("合并以后，这里的承诺不再跟踪。要保留，请把那一件并入这一件。")
     return form
@@ -113,13 +115,13 @@ def build_merge_form(matter: Matter, *sent: Any) -> forms.Form:
 
 def build_unlink_form(matter: Matter, *sent: Any) -> forms.Form:
     """Build the form for unlinking one voice from a matter."""
-    return working.UnlinkForm(*sent, voices=_list_splittable_voices(matter))
+    return matter_handling.UnlinkForm(*sent, voices=_list_splittable_voices(matter))
 
 
 def build_split_form(matter: Matter, *sent: Any) -> forms.Form:
     """Build the form for splitting voices off into a new matter (拆分)."""
     initial, today = (
         {"category": matter.category, "klass": matter.klass},
-        classes.list_response_class_choices(timezone.localdate()),
+        response_classes.list_response_class_choices(timezone.localdate()),
     )
-    return working.SplitForm(*sent, voices=_list_splittable_voices(matter), classes=today, initial=initial)
+    return matter_handling.SplitForm(*sent, voices=_list_splittable_voices(matter), classes=today, initial=initial)

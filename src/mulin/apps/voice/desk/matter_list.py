@@ -14,27 +14,27 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
-from mulin.apps.voice.actions import answering, joining, matters, urging
+from mulin.apps.voice.actions import linking, matters, reminders, unit_actions
 from mulin.apps.voice.desk.bulk import build_bulk_action, read_ticked_numbers, render_ticked_rows_pdf
-from mulin.apps.voice.desk.exporting import build_matter_export
+from mulin.apps.voice.desk.legacy_urls import translate_legacy_query
 from mulin.apps.voice.desk.list_filters import build_matter_filters, list_staff_matters
 from mulin.apps.voice.desk.matter_columns import annotate_matter_list, build_matter_columns
-from mulin.apps.voice.desk.old_addresses import translate_legacy_query
-from mulin.apps.voice.desk.sentences import with_saved_replies
+from mulin.apps.voice.desk.matter_export import build_matter_export
+from mulin.apps.voice.desk.saved_phrases import with_saved_replies
 from mulin.apps.voice.forms import build_words_form
-from mulin.apps.voice.forms.ticked import BulkAssignForm, BulkMergeForm
-from mulin.apps.voice.forms.urging import UrgeForm
+from mulin.apps.voice.forms.bulk import BulkAssignForm, BulkMergeForm
+from mulin.apps.voice.forms.reminders import UrgeForm
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries import matter_filters as conditions
-from mulin.apps.voice.queries.step import get_staff_status
+from mulin.apps.voice.queries.status_labels import get_staff_status
 from mulin.apps.voice.rules.matter import JUDGING, LIVE
-from mulin.core.exports import NOBODY
+from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.language import choose_localized_name, format_deadline
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.i18n.language import choose_localized_name, format_deadline
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.queries import list_permitted_places
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, BulkAction, Link, Listing, ListTab, redirect_for_empty_selection, serve_list
 
 WEEKS = 12
@@ -77,7 +77,7 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             rows,
             _("催办"),
             UrgeForm,
-            lambda one, data, now: urging.urge_matter_holder(
+            lambda one, data, now: reminders.urge_matter_holder(
                 number=one, text=data["text"], due=data["due"], by=by, now=now
             ),
             note=_("催办内容公开，会列入各承办单位的待办，直到单位回复。"),
@@ -85,7 +85,7 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
 
     def merge_one(number: str, data: dict[str, Any], now: datetime) -> None:
         if number != data["into"]:
-            joining.merge_matters(number=number, into=data["into"], reason=data["reason"], by=by, now=now)
+            linking.merge_matters(number=number, into=data["into"], reason=data["reason"], by=by, now=now)
 
     def merge(rows: Sequence[Matter]) -> Action:
         note = _("其余事项都并入保留的那一件，以后还能取消合并。")
@@ -97,14 +97,14 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             rows,
             _("批量答复"),
             build_words_form(_("答复内容（公开）")),
-            lambda one, data, now: answering.reply_to_evaluation(number=one, text=data["text"], by=by, now=now),
+            lambda one, data, now: unit_actions.reply_to_evaluation(number=one, text=data["text"], by=by, now=now),
             note=_("同一段答复以承办单位的名义写进每一件，大家都看得到，不能撤回。"),
         )
         return with_saved_replies(request, action)
 
     offered = {
         "ask": ("matter.open", BulkAction(_("派单"), assign, icon="send")),
-        "urge": (urging.STEER, BulkAction(_("催办"), urge, icon="megaphone")),
+        "urge": (reminders.STEER, BulkAction(_("催办"), urge, icon="megaphone")),
         "join": ("matter.open", BulkAction(_("合并"), merge, icon="merge")),
         "answer": ("matter.open", BulkAction(_("批量答复"), reply, icon="pencil-line")),
         "print": ("voice.read", BulkAction(_("打印清单"), icon="printer")),

@@ -11,12 +11,12 @@ from django.utils.translation import pgettext
 
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries.matters import PublicStep
-from mulin.apps.voice.queries.step import get_staff_status
+from mulin.apps.voice.queries.status_labels import get_staff_status
 from mulin.apps.voice.queries.timeline import HistoryLine
 from mulin.apps.voice.rules.matter import JUDGING, Outcome, Phase
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
-from mulin.core.language import format_deadline, format_short_date
+from mulin.core.i18n.language import format_deadline, format_short_date
 from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Action
 

@@ -11,31 +11,31 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import answering
+from mulin.apps.voice.actions import unit_actions
 from mulin.apps.voice.desk.deadlines import build_deadline_cell
+from mulin.apps.voice.desk.legacy_urls import set_requested_action
 from mulin.apps.voice.desk.matter_actions import MatterActions
 from mulin.apps.voice.desk.matter_columns import list_matter_tags
 from mulin.apps.voice.desk.matter_progress import FOLLOW_UP, NextStep, build_progress_steps, compute_next_step
-from mulin.apps.voice.desk.old_addresses import set_requested_action
 from mulin.apps.voice.models import Matter, Voice
-from mulin.apps.voice.queries import categories, classes, history
-from mulin.apps.voice.queries.from_speakers import load_speaker_input
+from mulin.apps.voice.queries import categories, history, response_classes
+from mulin.apps.voice.queries.conflicts_of_interest import list_voices_for_follow_up
 from mulin.apps.voice.queries.matters import (
     find_matter_by_number,
     list_linked_voices,
     list_matter_commitments,
     list_merged_threads,
 )
-from mulin.apps.voice.queries.staff import list_voices_for_follow_up
-from mulin.apps.voice.queries.step import get_staff_status
+from mulin.apps.voice.queries.speaker_input import load_speaker_input
+from mulin.apps.voice.queries.status_labels import get_staff_status
 from mulin.apps.voice.queries.timeline import build_thread_history
 from mulin.apps.voice.queries.voices import list_voices_awaiting_evaluation
 from mulin.apps.voice.rules.matter import JUDGING
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.queries import get_community_title
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Link, Record, TimelineItem, serve_record
 
 
@@ -85,13 +85,13 @@ def _build_context(request: Request, matter: Matter, turn: NextStep, now: dateti
         "extensions": list(history.build_entry_timeline(asked.values() or requests[-1:])),
         "handler": next((line.who for line in reversed(lines) if line.verb in {"opened", "asked"}), ""),
         "category": categories.get_category_name(matter.category),
-        "klass": classes.describe_response_class(matter),
+        "klass": response_classes.describe_response_class(matter),
         "community": get_community_title(matter.place_path),
         "source": next((voice.staff_channel for voice in voices), ""),
         "tickets": [voice for voice in voices if voice.ticket] if staff else [],
         "speakers": _list_distinct_speakers(voices) if staff else [],
         "joined": list_merged_threads(matter, voices) if staff else [],
-        "back_until": answering.find_acceptance_undo_deadline(matter, viewer, now),
+        "back_until": unit_actions.find_acceptance_undo_deadline(matter, viewer, now),
         "today": to_local_date(now),
     }
 

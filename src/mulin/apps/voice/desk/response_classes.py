@@ -13,11 +13,11 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.actions.rules import ResponseClassValues, set_response_class
 from mulin.apps.voice.forms.rules import ResponseClassForm
 from mulin.apps.voice.models import ResponseClass
-from mulin.apps.voice.queries import classes
+from mulin.apps.voice.queries import response_classes
 from mulin.apps.voice.rules.state import FIRST_RULES
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.records.calendar import VERB
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_record
 
 
@@ -25,7 +25,7 @@ def _build_version_timeline_item(row: ResponseClass, today: date) -> TimelineIte
     later, ended = row.starts_on > today, row.ends_on is not None and row.ends_on < today
     return TimelineItem(
         None if row.starts_on == FIRST_RULES else row.starts_on,
-        f"{classes.get_response_class_name(row)} · {classes.format_response_time(row)}",
+        f"{response_classes.get_response_class_name(row)} · {response_classes.format_response_time(row)}",
         _("还没有开始") if later else "" if ended else _("现行"),
         _(row.source) if row.source else _("本地规定"),
         icon="clock",
@@ -61,14 +61,14 @@ def edit_response_class(request: Request, code: str) -> HttpResponse:
         icon="pencil-line",
     )
     record = Record(
-        title=classes.get_response_class_name(rows[0]),
+        title=response_classes.get_response_class_name(rows[0]),
         url=request.path,
         parent=Link(_("规则设置"), reverse("voice:rules")),
         template="voice/rule.html",
         facts="voice/rule_side.html",
         context=lambda: {
             "row": current,
-            "current": classes.format_response_time(current),
+            "current": response_classes.format_response_time(current),
             "timeline": [_build_version_timeline_item(row, today) for row in rows],
         },
         default_post="set",

@@ -17,13 +17,13 @@ from mulin.apps.voice.forms.rules import RouteForm
 from mulin.apps.voice.models import Route
 from mulin.apps.voice.queries import categories as known
 from mulin.apps.voice.queries import routes
-from mulin.core.exports import NOBODY
+from mulin.core.exports.disclosure import NOBODY
 from mulin.core.groups.queries import list_responsible_units
-from mulin.core.language import format_short_date
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.i18n.language import format_short_date
 from mulin.core.places.models import Kind, Place
 from mulin.core.records.calendar import VERB
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
     ActionSubject,

@@ -13,13 +13,13 @@ from django.utils.translation import gettext_lazy, pgettext
 from mulin.apps.voice.actions.rules import set_minimum_sample
 from mulin.apps.voice.forms.rules import MinimumSampleForm
 from mulin.apps.voice.models import RateRule
-from mulin.apps.voice.queries import classes
+from mulin.apps.voice.queries import response_classes
 from mulin.apps.voice.rules.rates import MIN_SAMPLE_SIZE
 from mulin.apps.voice.rules.state import FIRST_RULES
-from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, declare_page_access, may_open_url
+from mulin.core.exports.disclosure import NOBODY
 from mulin.core.records.calendar import VERB, get_cached_calendar
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access, may_open_url
 from mulin.core.workbench import Action, Cell, Column, Export, Listing, ListTab, serve_list
 
 RULE_PAGES = (
@@ -34,9 +34,9 @@ RULE_PAGES = (
 COLUMNS = (
     Column(
         gettext_lazy("类别"),
-        lambda row: Cell(classes.get_response_class_name(row), reverse("voice:rule", args=[row.code])),
+        lambda row: Cell(response_classes.get_response_class_name(row), reverse("voice:rule", args=[row.code])),
     ),
-    Column(gettext_lazy("时限"), classes.format_response_time),
+    Column(gettext_lazy("时限"), response_classes.format_response_time),
     Column(gettext_lazy("最多挂起天数"), "pause_days", numeric=True),
     Column(gettext_lazy("最长承诺天数"), "promise_days", numeric=True),
     Column(
@@ -63,7 +63,7 @@ def show_rule_settings(request: Request) -> HttpResponse:
     listing = Listing(
         title=pgettext("menu", "规则设置"),
         subtitle=_("修改从生效日期起算，以前受理的事项仍按原来的规则。"),
-        rows=list(classes.list_response_classes_on(today)),
+        rows=list(response_classes.list_response_classes_on(today)),
         views=[ListTab(label, reverse(name)) for label, name in RULE_PAGES if may_open_url(reverse(name), by)],
         columns=COLUMNS,
         export=Export(NOBODY),

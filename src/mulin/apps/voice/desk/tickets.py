@@ -23,13 +23,13 @@ from mulin.apps.voice.desk.intake import list_recordable_communities
 from mulin.apps.voice.forms.tickets import NewTicketForm, TicketForm, TicketReplyForm, build_ticket_initial
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
-from mulin.apps.voice.queries.step import get_staff_status
+from mulin.apps.voice.queries.status_labels import get_staff_status
 from mulin.apps.voice.queries.tickets import HotlineReply, build_ticket_replies, list_tickets
-from mulin.core.fields import TokenForm
+from mulin.core.forms.fields import TokenForm
 from mulin.core.gate import Viewer
-from mulin.core.language import format_deadline
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.i18n.language import format_deadline
 from mulin.core.places.queries import get_community_title
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
     BulkAction,

@@ -14,15 +14,15 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import intake
 from mulin.apps.voice.actions.intake import Speaker
+from mulin.apps.voice.actions.location import parse_problem_location
 from mulin.apps.voice.actions.photos import read_uploaded_photos
-from mulin.apps.voice.actions.whereabouts import parse_problem_location
-from mulin.apps.voice.desk.exporting import build_matter_export
 from mulin.apps.voice.desk.list_filters import build_category_filter, build_search_filter, build_state_filter
 from mulin.apps.voice.desk.matter_columns import annotate_matter_list, build_matter_columns
+from mulin.apps.voice.desk.matter_export import build_matter_export
 from mulin.apps.voice.forms import UnitVoiceForm
 from mulin.apps.voice.models import Channel
 from mulin.apps.voice.queries import rates, voices
-from mulin.apps.voice.queries.counted import cache_count
+from mulin.apps.voice.queries.cached_counts import cache_count
 from mulin.apps.voice.queries.matter_filters import STATES, match_matter_state
 from mulin.apps.voice.queries.matters import ROWS
 from mulin.apps.voice.queries.unit import (
@@ -34,15 +34,15 @@ from mulin.apps.voice.queries.unit import (
     list_units_by_uuid,
     match_unit_overdue,
 )
-from mulin.apps.voice.rules.clock import DeadlineNearness, classify_deadline
-from mulin.apps.voice.views.enough import reject_over_daily_limit
+from mulin.apps.voice.rules.deadlines import DeadlineNearness, classify_deadline
+from mulin.apps.voice.views.rate_limit import reject_over_daily_limit
 from mulin.apps.voice.views.rates import build_recent_months_scope
 from mulin.core import gate
 from mulin.core.groups.models import Group
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.records import owed
+from mulin.core.records import tasks
 from mulin.core.records.days import to_local_date
 from mulin.core.records.queries import get_register_head, pin_register_head
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, DateFilter, Link, Listing, ListTab, serve_action, serve_list
 
 RATE_MONTHS = 3  # months of the three rates
@@ -94,7 +94,7 @@ def show_unit_home(request: Request) -> HttpResponse:
         "warnings": sum(classify_deadline(end, start=start, now=now) is DeadlineNearness.SOON for end, start in clocks),
         # Its own matters are the rows of this list.
         "tasks": [
-            task for task in owed.list_open_tasks(viewer, now=now) if not task.kind.name.startswith("voice.unit_")
+            task for task in tasks.list_open_tasks(viewer, now=now) if not task.kind.name.startswith("voice.unit_")
         ],
         "today": to_local_date(now),
         "climbed": climbed,

@@ -14,23 +14,23 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
-from mulin.apps.voice.actions import intake, joining, matters, whereabouts
+from mulin.apps.voice.actions import intake, linking, location, matters
 from mulin.apps.voice.desk.bulk import read_ticked_numbers
-from mulin.apps.voice.desk.sentences import with_saved_replies
+from mulin.apps.voice.desk.saved_phrases import with_saved_replies
 from mulin.apps.voice.desk.tickets import build_ticket_actions
 from mulin.apps.voice.forms import LinkVoiceForm, LocateForm, OpenMatterForm, TransferVoiceForm, build_words_form
 from mulin.apps.voice.models import Voice
-from mulin.apps.voice.queries import categories, classes, routes, voices
-from mulin.apps.voice.queries.alike import SimilarItem, find_similar_items
+from mulin.apps.voice.queries import categories, response_classes, routes, voices
 from mulin.apps.voice.queries.categories import CategorySuggestion
-from mulin.apps.voice.queries.from_speakers import get_public_place_name
+from mulin.apps.voice.queries.similar import SimilarItem, find_similar_items
+from mulin.apps.voice.queries.speaker_input import get_public_place_name
 from mulin.core import gate
 from mulin.core.groups.queries import list_units_for_place
-from mulin.core.pages import Request
 from mulin.core.places.queries import list_communities
 from mulin.core.records.days import to_local_date
 from mulin.core.records.numbering import parse_register_number
 from mulin.core.refusals import Refusal
+from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
 
 IN_TURN = "next"  # as `back`: the worker goes through the list one voice after the other
@@ -135,7 +135,7 @@ class VoiceActions:
         form = OpenMatterForm(
             *sent,
             units=units,
-            classes=classes.list_response_class_choices(today),
+            classes=response_classes.list_response_class_choices(today),
             routes=routes.suggest_units(ground, categories.get_current_category_names(), units=units, day=today),
             near=[
                 (one.thread.number, f"{one.thread.number} · {one.place.title} · {one.words.text[:40]}") for one in rows
@@ -155,7 +155,7 @@ class VoiceActions:
 
     def _link_to_matter(self, data: dict[str, Any]) -> tuple[str, str]:
         into, by = parse_register_number(data["number"]), self.viewer
-        joining.link_voice_to_matter(
+        linking.link_voice_to_matter(
             voice=self.number, matter=into, reason=data["reason"], same=data["same"], by=by, now=self.now
         )
         said = _("%(number)s 已归入 %(into)s。") % {"number": self.number, "into": into}
@@ -170,7 +170,7 @@ class VoiceActions:
         return _("%(number)s 已转外部门。") % {"number": self.number}, reverse("voice:pile")
 
     def _transfer_to_community(self, data: dict[str, Any]) -> tuple[str, str]:
-        whereabouts.transfer_voice_to_community(number=self.number, by=self.viewer, now=self.now, **data)
+        location.transfer_voice_to_community(number=self.number, by=self.viewer, now=self.now, **data)
         return _("已转给%(place)s，编号和时限不变。") % {"place": data["community"].title}, reverse("voice:pile")
 
     def _build_triage_actions(self) -> dict[str, Action]:
@@ -229,7 +229,7 @@ class VoiceActions:
         if gate.has_permission(self.viewer, "voice.record", self.voice):
             actions["locate"] = Action(
                 _("补充位置"),
-                lambda form: whereabouts.set_voice_location(
+                lambda form: location.set_voice_location(
                     number=self.number, by=self.viewer, now=self.now, **form.cleaned_data
                 ),
                 partial(LocateForm, initial={"text": self.voice.where}),

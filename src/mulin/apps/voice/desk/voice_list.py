@@ -14,25 +14,25 @@ from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
-from mulin.apps.voice.actions import intake, joining
+from mulin.apps.voice.actions import intake, linking
 from mulin.apps.voice.desk.bulk import build_bulk_action, read_ticked_numbers, render_ticked_rows_pdf
 from mulin.apps.voice.desk.deadlines import build_deadline_cell
+from mulin.apps.voice.desk.legacy_urls import translate_legacy_query
 from mulin.apps.voice.desk.list_filters import build_place_filter
-from mulin.apps.voice.desk.old_addresses import translate_legacy_query
-from mulin.apps.voice.desk.sentences import with_saved_replies
+from mulin.apps.voice.desk.saved_phrases import with_saved_replies
 from mulin.apps.voice.forms import build_words_form
-from mulin.apps.voice.forms.ticked import BulkLinkForm
+from mulin.apps.voice.forms.bulk import BulkLinkForm
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.models.voices import STAFF_CHANNELS
 from mulin.apps.voice.queries import voices
 from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
 from mulin.apps.voice.table import iter_waiting_voice_rows
 from mulin.core import gate
-from mulin.core.fields import TokenForm
-from mulin.core.language import format_deadline
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.forms.fields import TokenForm
+from mulin.core.i18n.language import format_deadline
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.queries import get_community_title
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
     BulkAction,
@@ -77,7 +77,7 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             rows,
             _("归入已有事项"),
             BulkLinkForm,
-            lambda one, data, now: joining.link_voice_to_matter(
+            lambda one, data, now: linking.link_voice_to_matter(
                 voice=one, matter=data["number"], reason=data["reason"], by=by, now=now
             ),
             note=_("这几条都归入那个事项，办理时限按最早的一条算。"),

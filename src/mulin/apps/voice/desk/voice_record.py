@@ -13,19 +13,19 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.desk.deadlines import build_deadline_cell
-from mulin.apps.voice.desk.old_addresses import set_requested_action
+from mulin.apps.voice.desk.legacy_urls import set_requested_action
 from mulin.apps.voice.desk.voice_actions import IN_TURN, VoiceActions
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import history
-from mulin.apps.voice.queries.from_speakers import list_voice_supplements
-from mulin.apps.voice.queries.requests import describe_open311_data
+from mulin.apps.voice.queries.service_requests import describe_open311_data
+from mulin.apps.voice.queries.speaker_input import list_voice_supplements
 from mulin.apps.voice.queries.tickets import build_ticket_replies
 from mulin.apps.voice.queries.timeline import VOICE_EVENT_TYPES, build_thread_history
 from mulin.apps.voice.queries.voices import read_direct_answer
 from mulin.core import gate
-from mulin.core.fields import TokenForm
+from mulin.core.forms.fields import TokenForm
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, serve_action, serve_record
 from mulin.core.workbench.action_pages import get_requested_action
 

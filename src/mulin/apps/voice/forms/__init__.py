@@ -1,16 +1,8 @@
 """Forms of `voice`."""
 
+from mulin.apps.voice.forms.evaluations import EvaluationForm, StaffEvaluationForm
 from mulin.apps.voice.forms.fields import ManyFilesInput, PhotosField, UnitField, prefix_form_ids
-from mulin.apps.voice.forms.judging import EvaluationForm, StaffEvaluationForm
-from mulin.apps.voice.forms.sheets import (
-    EvaluationSheetForm,
-    PrintSheetsForm,
-    SheetCodeForm,
-    SpeakerActionForm,
-    SpeakerActionSheetForm,
-    VoiceSheetForm,
-)
-from mulin.apps.voice.forms.speaking import (
+from mulin.apps.voice.forms.intake import (
     IntakeForm,
     LinkVoiceForm,
     NumberAndReasonForm,
@@ -21,7 +13,7 @@ from mulin.apps.voice.forms.speaking import (
     WordsForm,
     build_words_form,
 )
-from mulin.apps.voice.forms.working import (
+from mulin.apps.voice.forms.matter_handling import (
     AnswerHandoverForm,
     AssignUnitForm,
     DeliverForm,
@@ -42,6 +34,14 @@ from mulin.apps.voice.forms.working import (
     SplitForm,
     TransferVoiceForm,
     UnlinkForm,
+)
+from mulin.apps.voice.forms.paper_forms import (
+    EvaluationSheetForm,
+    PrintSheetsForm,
+    SheetCodeForm,
+    SpeakerActionForm,
+    SpeakerActionSheetForm,
+    VoiceSheetForm,
 )
 
 __all__ = [

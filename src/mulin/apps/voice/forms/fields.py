@@ -9,13 +9,13 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import ngettext
 
+from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH
 from mulin.apps.voice.actions.photos import MAX_PHOTOS
-from mulin.apps.voice.actions.whereabouts import MAX_LOCATION_LENGTH
-from mulin.apps.voice.rules.words import clean_limited_text, strip_unstorable_characters
-from mulin.core.fields import refusal_as_validation_error
+from mulin.apps.voice.rules.text_cleaning import clean_limited_text, strip_unstorable_characters
+from mulin.core.forms.fields import refusal_as_validation_error
 from mulin.core.groups.models import Group
 from mulin.core.people import phone
-from mulin.core.places.normal import collapse_whitespace as one_line
+from mulin.core.places.normalization import collapse_whitespace as one_line
 
 UNIT_READS = _("办这件事的单位会看到这些，看不到您的名字。")  # what is typed below it is marked as told so
 TELL_SPEAKER_FIRST = _("请先告诉本人：办事的单位会看到这些话，看不到名字。")

@@ -10,7 +10,7 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.rules import petition as rules
-from mulin.core.fields import DayField, TokenForm, WholeNumberField
+from mulin.core.forms.fields import DayField, TokenForm, WholeNumberField
 
 
 def _build_textarea_field(label: Any, *, required: bool = True) -> forms.CharField:

@@ -9,7 +9,7 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.queries import categories as known
-from mulin.core.fields import DayField, WholeNumberField
+from mulin.core.forms.fields import DayField, WholeNumberField
 from mulin.core.groups.models import Group
 from mulin.core.places.models import Place
 

@@ -10,7 +10,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.models.rules import FIRST_RULES
 from mulin.apps.voice.models.voices import Voice
-from mulin.core.language import format_short_date
+from mulin.core.i18n.language import format_short_date
 
 
 class Matter(models.Model):

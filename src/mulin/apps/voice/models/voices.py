@@ -9,8 +9,8 @@ from django.db import models
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
+from mulin.apps.voice.rules.text_cleaning import is_recording_placeholder
 from mulin.apps.voice.rules.tickets import mask_caller, redact_caller_details
-from mulin.apps.voice.rules.words import is_recording_placeholder
 
 
 class Channel(models.TextChoices):

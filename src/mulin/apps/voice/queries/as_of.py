@@ -15,7 +15,7 @@ from django.db.models.fields.json import KeyTextTransform
 from django.db.models.functions import Cast, Coalesce
 
 from mulin.apps.voice.models import Matter, Round
-from mulin.apps.voice.queries.counted import cache_count
+from mulin.apps.voice.queries.cached_counts import cache_count
 from mulin.apps.voice.rules.matter import LIVE, fold_matter_entries
 from mulin.apps.voice.rules.state import RoundResult
 from mulin.core.groups.models import Group

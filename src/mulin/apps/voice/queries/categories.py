@@ -13,7 +13,7 @@ from django.db.models import Q
 from django.utils import timezone
 
 from mulin.apps.voice.models import Category, Learnt
-from mulin.core.language import choose_localized_name
+from mulin.core.i18n.language import choose_localized_name
 from mulin.core.records.days import to_local_date
 from mulin.engines.text import Model, categorise
 

@@ -8,7 +8,7 @@ from django.db.models import QuerySet
 from django.db.models.functions import Coalesce
 
 from mulin.apps.voice.models import Voice
-from mulin.core.exports import Disclosure, iter_column_uuids
+from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 
 
 def build_speaker_disclosure(voices: Iterable[Voice], purpose: str, *, field: str) -> Disclosure:

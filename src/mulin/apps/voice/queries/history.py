@@ -13,12 +13,12 @@ from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.models import Voice
-from mulin.apps.voice.queries.from_speakers import Supplement
+from mulin.apps.voice.queries.speaker_input import Supplement
 from mulin.apps.voice.queries.timeline import HistoryLine
-from mulin.apps.voice.rules import clock
+from mulin.apps.voice.rules import deadlines
 from mulin.apps.voice.rules.pausing import PAUSE_REASONS
 from mulin.core.groups.queries import NAMES
-from mulin.core.language import format_short_date
+from mulin.core.i18n.language import format_short_date
 from mulin.core.workbench import TimelineItem
 
 
@@ -86,7 +86,7 @@ def _choose_wording(line: HistoryLine) -> EntryWording:
         return solved if fact["solved"] else EntryWording(_("回访：反映人说未解决"), "message-circle-heart", "warm")
     if line.verb == "settled":
         return EntryWording(_OUTCOMES[fact["outcome"]], "flag")
-    if line.verb == "late_told" and fact["step"] >= clock.LEADERS:
+    if line.verb == "late_told" and fact["step"] >= deadlines.LEADERS:
         return _WORDINGS[line.verb]._replace(title=_("已逾期，自动报给街道领导班子"))
     if line.verb == "opened" and "out_of" in fact:
         return EntryWording(icon="split")

@@ -16,18 +16,18 @@ from django.utils.translation import gettext_lazy, pgettext, pgettext_lazy
 
 from mulin.apps.voice import search
 from mulin.apps.voice.models import Commitment, Matter, Voice
-from mulin.apps.voice.queries import categories, classes, step, urging
-from mulin.apps.voice.queries.counted import count_closed_by_outcome
-from mulin.apps.voice.queries.from_speakers import MAX_VOICES_SHOWN
+from mulin.apps.voice.queries import categories, reminders, response_classes, status_labels
+from mulin.apps.voice.queries.cached_counts import count_closed_by_outcome
+from mulin.apps.voice.queries.speaker_input import MAX_VOICES_SHOWN
 from mulin.apps.voice.queries.timeline import HistoryLine, build_thread_history
-from mulin.apps.voice.rules import clock
-from mulin.apps.voice.rules.clock import DeadlineNearness
+from mulin.apps.voice.rules import deadlines
+from mulin.apps.voice.rules.deadlines import DeadlineNearness
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Outcome, Phase
 from mulin.apps.voice.rules.rounds import RECURRENCE_DAYS
 from mulin.core import gate
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.groups.models import Group
-from mulin.core.language import choose_localized_name, format_deadline, format_short_date
+from mulin.core.i18n.language import choose_localized_name, format_deadline, format_short_date
 from mulin.core.places.queries import get_community_title
 from mulin.core.records import search as search_index
 from mulin.core.records.days import end_of_day, start_of_day, to_local_date
@@ -82,7 +82,7 @@ def compute_week_end(now: datetime) -> datetime:
 def build_state_condition(state: str, now: datetime, week_ends: datetime | None = None) -> Q:
     """Return the condition that a matter is in a named state; an unknown name matches everything."""
     if state == "watched":
-        return _LIVE & Q(thread__in=urging.list_active_supervisions().values("thread"))
+        return _LIVE & Q(thread__in=reminders.list_active_supervisions().values("thread"))
     if state == "late":
         return _LIVE & Q(due_at__lte=now)
     return (
@@ -120,7 +120,7 @@ def list_visible_matters(viewer: Viewer, filters: MatterFilters, *, now: datetim
 
 def compute_deadline_nearness(matter: Matter, *, now: datetime) -> DeadlineNearness:
     """Return how close a matter is to its deadline."""
-    return clock.classify_deadline(matter.due_at, start=matter.clock_start, now=now)
+    return deadlines.classify_deadline(matter.due_at, start=matter.clock_start, now=now)
 
 
 class MatterRow(NamedTuple):
@@ -137,7 +137,7 @@ class MatterRow(NamedTuple):
     holder: str
     nearness: DeadlineNearness
     due: datetime | None
-    step: step.Step
+    step: status_labels.Step
     place_path: str
 
     @property
@@ -154,7 +154,7 @@ class MatterRow(NamedTuple):
         """Return a copy of the row with one commitment's due date as its deadline."""
         end = end_of_day(day)
         return self._replace(
-            nearness=clock.classify_deadline(end, start=self.opened_at, now=now), due=to_last_second(end)
+            nearness=deadlines.classify_deadline(end, start=self.opened_at, now=now), due=to_last_second(end)
         )
 
 
@@ -178,7 +178,10 @@ def build_matter_rows(rows: Iterable[tuple[Any, ...]], *, now: datetime) -> list
     """Build list rows from tuples of the `ROW_FIELDS` fields."""
     found = []
     for *shown, start, end, holder, english, path in rows:
-        nearness, how_far = clock.classify_deadline(end, start=start, now=now), step.get_public_status(*shown[2:4])
+        nearness, how_far = (
+            deadlines.classify_deadline(end, start=start, now=now),
+            status_labels.get_public_status(*shown[2:4]),
+        )
         found.append(
             MatterRow._make(
                 (*shown, choose_localized_name(holder, english), nearness, to_last_second(end), how_far, path)
@@ -197,7 +200,7 @@ def load_matter_rows(matters: QuerySet[Matter] | Page[Matter], *, now: datetime)
 def _get_matter_page_queryset() -> QuerySet[Matter]:
     """Return the base queryset for matter pages, built once because of its subqueries; only copies are run."""
     return annotate_register_head(
-        Matter.objects.select_related(*PAGE_RELATIONS).annotate(watched=urging.match_supervised_matter())
+        Matter.objects.select_related(*PAGE_RELATIONS).annotate(watched=reminders.match_supervised_matter())
     )
 
 
@@ -298,7 +301,7 @@ class MatterPage:
     commitments: list[Commitment]
     quotes: list[PublicQuote]
     category: str
-    klass: classes.ResponseClassInfo
+    klass: response_classes.ResponseClassInfo
     share: tuple[int, int, int]
     place_name: str
     today: date
@@ -368,7 +371,7 @@ def build_matter_page(matter: Matter, *, now: datetime, voices: Sequence[Voice] 
         commitments=list_matter_commitments(matter),
         quotes=quotes,
         category=categories.get_category_name(matter.category),
-        klass=classes.describe_response_class(matter),
+        klass=response_classes.describe_response_class(matter),
         share=(matter.judged_yes, matter.judged_count, matter.speaker_count),
         place_name=" · ".join(part for part in (get_community_title(matter.place_path), matter.where) if part),
         today=to_local_date(now),

@@ -16,7 +16,7 @@ from mulin.core import gate
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import RoleGrant
 from mulin.core.gate import Viewer
-from mulin.core.language import format_short_date
+from mulin.core.i18n.language import format_short_date
 from mulin.core.places.queries import list_path_prefixes
 from mulin.core.records.models import Sealed
 from mulin.core.records.writing import EntryData

@@ -12,7 +12,7 @@ from django.db.models import Count, F, Q, QuerySet, Value
 
 from mulin.apps.voice.models import RateRule, Round
 from mulin.apps.voice.queries import as_of
-from mulin.apps.voice.queries.counted import select_community_path
+from mulin.apps.voice.queries.cached_counts import select_community_path
 from mulin.apps.voice.rules.rates import MIN_SAMPLE_SIZE, Rate, RateKind
 from mulin.apps.voice.rules.state import RoundResult
 

@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.models import Route
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.rules.routing import choose_route
-from mulin.core import shared_cache
+from mulin.core.db import shared_cache
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.queries import NAMES as UNITS
 from mulin.core.groups.queries import get_subdistrict_office

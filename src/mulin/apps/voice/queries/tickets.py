@@ -17,7 +17,7 @@ from mulin.apps.voice.rules.matter import JUDGING, LIVE, Phase
 from mulin.apps.voice.rules.rounds import SATISFIED_THRESHOLD
 from mulin.apps.voice.rules.tickets import TICKET_REPLY_SAVED
 from mulin.core import gate
-from mulin.core.access.naming import get_public_actor_names
+from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.gate import Viewer
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry, Sealed

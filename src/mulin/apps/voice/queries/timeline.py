@@ -16,12 +16,12 @@ from django.utils.translation import ngettext
 
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.routes import describe_assignment_reason
-from mulin.apps.voice.rules import clock
+from mulin.apps.voice.rules import deadlines
 from mulin.apps.voice.rules.pausing import PAUSE_REASONS
-from mulin.apps.voice.rules.relayed import UNIT_ROLES
-from mulin.core.access.naming import get_public_actor_names
+from mulin.apps.voice.rules.relayed_answers import UNIT_ROLES
+from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.groups.queries import NAMES
-from mulin.core.language import format_deadline, format_short_date
+from mulin.core.i18n.language import format_deadline, format_short_date
 from mulin.core.places.queries import NAMES as PLACES
 from mulin.core.records.days import ZONE
 from mulin.core.records.entry_text import get_resident_label
@@ -91,9 +91,9 @@ def _format_evaluation_counts(share: list[int]) -> str:
 
 def _describe_escalation_entry(fact: dict[str, Any]) -> str:
     name = fact["to_name"]
-    if fact["step"] < clock.LEADERS:
+    if fact["step"] < deadlines.LEADERS:
         return _("晚了，报给%(to)s") % {"to": NAMES.translate_name(name)}
-    return _("晚了，报给%(to)s领导班子") % {"to": NAMES.translate_name(name.removesuffix(clock.LEADERS_SUFFIX))}
+    return _("晚了，报给%(to)s领导班子") % {"to": NAMES.translate_name(name.removesuffix(deadlines.LEADERS_SUFFIX))}
 
 
 def _describe_ticket_deadline_entry(fact: dict[str, Any]) -> tuple[str, str]:

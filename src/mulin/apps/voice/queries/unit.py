@@ -8,7 +8,7 @@ from typing import Any
 from django.db.models import Count, F, OuterRef, Q, QuerySet, Subquery
 
 from mulin.apps.voice.models import CallRequest, Commitment, Matter
-from mulin.apps.voice.queries.counted import cache_count
+from mulin.apps.voice.queries.cached_counts import cache_count
 from mulin.apps.voice.queries.matters import ROWS, build_state_condition
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.core.groups.models import Group

@@ -15,10 +15,10 @@ from django.db.models.functions import Coalesce, Right, RowNumber
 from django.shortcuts import get_object_or_404
 
 from mulin.apps.voice.models import CallRequest, Channel, Evaluation, Matter, Voice, VoiceLink
-from mulin.apps.voice.queries.counted import select_community_path
-from mulin.apps.voice.queries.from_speakers import Supplement, list_voice_supplements
+from mulin.apps.voice.queries.cached_counts import select_community_path
+from mulin.apps.voice.queries.conflicts_of_interest import is_speaker_in_responsible_unit
 from mulin.apps.voice.queries.matters import PAGE_RELATIONS, can_report_recurrence, to_last_second
-from mulin.apps.voice.queries.staff import is_speaker_in_responsible_unit
+from mulin.apps.voice.queries.speaker_input import Supplement, list_voice_supplements
 from mulin.apps.voice.queries.timeline import HistoryLine, build_thread_history
 from mulin.apps.voice.rules.matter import JUDGING
 from mulin.core import gate

@@ -12,8 +12,8 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.rules import accepting, pausing, promising, rounds, speakers, tickets
-from mulin.apps.voice.rules.accepting import HANDOVER_PHASES
+from mulin.apps.voice.rules import commitments, handovers, pausing, rounds, speakers, tickets
+from mulin.apps.voice.rules.handovers import HANDOVER_PHASES
 from mulin.apps.voice.rules.pausing import NO_PAUSE
 from mulin.apps.voice.rules.state import (
     ANSWERING,
@@ -292,25 +292,25 @@ _TRANSITIONS: dict[str, Callable[[Any, Said], MatterState]] = {
     "split": _keep_state_unchanged,
     "asked": _apply_unit_assigned,
     "accepted": _apply_accepted,
-    accepting.ACCEPTANCE_UNDONE: accepting.apply_acceptance_undone,
+    handovers.ACCEPTANCE_UNDONE: handovers.apply_acceptance_undone,
     "declined": _apply_declined,
-    "promised": promising.apply_commitment_made,
-    "brought_forward": promising.apply_date_brought_forward,
-    "date_proposed": promising.apply_extension_requested,
-    "date_agreed": promising.apply_extension_approved,
-    "date_refused": promising.apply_extension_refused,
+    "promised": commitments.apply_commitment_made,
+    "brought_forward": commitments.apply_date_brought_forward,
+    "date_proposed": commitments.apply_extension_requested,
+    "date_agreed": commitments.apply_extension_approved,
+    "date_refused": commitments.apply_extension_refused,
     "milestone": _apply_milestone_set,
     "paused": pausing.apply_clock_paused,
     "resumed": pausing.apply_clock_resumed,
     "late_told": pausing.apply_overdue_escalated,
     tickets.TICKET_DUE_SET: tickets.apply_ticket_due_set,
-    "handover_proposed": accepting.apply_handover_proposed,
-    "handover_accepted": accepting.apply_handover_accepted,
-    "handover_refused": accepting.apply_handover_refused,
+    "handover_proposed": handovers.apply_handover_proposed,
+    "handover_accepted": handovers.apply_handover_accepted,
+    "handover_refused": handovers.apply_handover_refused,
     "progress": _apply_progress_reported,
-    "missed": promising.apply_commitment_missed,
-    "released": promising.apply_commitment_released,
-    "delivered": promising.apply_commitment_delivered,
+    "missed": commitments.apply_commitment_missed,
+    "released": commitments.apply_commitment_released,
+    "delivered": commitments.apply_commitment_delivered,
     "explained": _apply_explained,
     "judged": _apply_evaluation,
     "settled": _apply_matter_closed,
@@ -350,7 +350,7 @@ def apply_matter_entry(state: MatterState | None, said: Said) -> MatterState | N
     if (state is None) != (said.verb == "opened"):
         raise Refusal(_("这件事还没有立项。") if state is None else _("这件事已经立项了。"))
     after = move(state, said) if said.verb == "late_told" else _apply_within_hotline_limit(state, said)
-    moved = state is not None and after.holder != state.holder and said.verb != accepting.ACCEPTANCE_UNDONE
+    moved = state is not None and after.holder != state.holder and said.verb != handovers.ACCEPTANCE_UNDONE
     if after.handover and (after.phase not in HANDOVER_PHASES or moved):
         after = replace(after, handover="")
     if said.verb in UNIT_ANSWER_EVENT_TYPES and said.actor.startswith("login:") and "resolution" not in said.payload:
@@ -358,7 +358,7 @@ def apply_matter_entry(state: MatterState | None, said: Said) -> MatterState | N
         after = replace(after, writers=after.writers | {said.actor})
     turns, acceptance = (
         rounds.track_matter_rounds(state, after, said),
-        accepting.track_undoable_acceptance(state, after, said),
+        handovers.track_undoable_acceptance(state, after, said),
     )
     if (turns, acceptance) == (after.rounds, after.acceptance):
         return after

@@ -9,7 +9,7 @@ from typing import Any
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.voice.rules import clock
+from mulin.apps.voice.rules import deadlines
 from mulin.apps.voice.rules.state import ANSWERING, LIVE, MatterState, parse_entry_date, parse_entry_datetime
 from mulin.core.records.days import end_of_day
 from mulin.core.records.writing import EntryData as Said
@@ -32,7 +32,7 @@ def apply_clock_paused(state: MatterState, said: Said) -> MatterState:
     require(state.paused_until is None, _("事项已经挂起。"))
     until, due = parse_entry_date(said.payload["until"]), state.due
     require(end_of_day(until) > said.at, _("挂起的截止日期已经过了。"))
-    days = clock.count_pause_days(said.at, until)
+    days = deadlines.count_pause_days(said.at, until)
     if state.pause_limit is not None and state.paused_days + days > state.pause_limit:
         left = state.pause_limit - state.paused_days
         require(left > 0, _("这类事的时限一共只能停 %(most)s 天，已经停满了。") % {"most": state.pause_limit})
@@ -42,7 +42,7 @@ def apply_clock_paused(state: MatterState, said: Said) -> MatterState:
         after = parse_entry_datetime(said.payload["due"])
         require(due and after >= due, _("暂停不能让时限变早。"))
     else:
-        after = clock.extend_legacy_deadline(due or said.at, at=said.at, until=until)
+        after = deadlines.extend_legacy_deadline(due or said.at, at=said.at, until=until)
     moved = _shift_commitment_dates(state, said)
     return replace(
         moved,
@@ -74,12 +74,12 @@ def apply_clock_resumed(state: MatterState, said: Said) -> MatterState:
     until, due, days = state.paused_until or said.at.date(), state.due, state.paused_days
     if due is not None and end_of_day(until) > said.at:
         if "due" not in said.payload:
-            due = clock.shorten_legacy_deadline(due, at=said.at, until=until)
+            due = deadlines.shorten_legacy_deadline(due, at=said.at, until=until)
         elif said.payload["due"]:
             due = parse_entry_datetime(said.payload["due"])
             require(state.unpaused_due and state.due and state.unpaused_due <= due <= state.due, _("时限算得不对。"))
         if state.paused_at is not None:
-            days -= clock.count_pause_days(state.paused_at, until) - clock.count_elapsed_pause_days(
+            days -= deadlines.count_pause_days(state.paused_at, until) - deadlines.count_elapsed_pause_days(
                 state.paused_at, said.at
             )
     moved = _shift_commitment_dates(state, said)

@@ -12,9 +12,9 @@ from dataclasses import replace
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.rules.state import MatterState, parse_entry_datetime
+from mulin.core.parsing import normalize_input
 from mulin.core.records.writing import EntryData as Said
 from mulin.core.refusals import require
-from mulin.core.typed import normalize_input
 
 TICKET_DUE_SET, TICKET_REPLY_SAVED = "ticket_due_set", "ticket_reply_saved"  # entries: of the matter, and of the voice
 _TELEPHONE = re.compile(r"(?<!\d)(?:1[3-9]\d[ -]?\d{4}[ -]?\d{4}|0\d{2,3}[ -]?\d{7,8}|\d{17}[\dXx])(?!\d)")

@@ -14,11 +14,11 @@ from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
 from mulin.apps.voice.queries.petitions import build_petition_letters
 from mulin.apps.voice.rules import petition as rules
 from mulin.core import gate
+from mulin.core.exports.pdf_response import needs_large_print, render_pdf_response
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.pdf_response import needs_large_print, render_pdf_response
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict, format_full_address
 from mulin.core.records.writing import load_thread_entries
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines import typeset
 
 

@@ -9,10 +9,10 @@ from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
 from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
 from mulin.core import gate, storage
-from mulin.core.exports import mark_as_download
+from mulin.core.exports.disclosure import mark_as_download
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.records.models import Attachment
+from mulin.core.web.pages import Request, declare_page_access
 
 
 def _may_see_voice_photo(viewer: Viewer, voice: Voice) -> bool:

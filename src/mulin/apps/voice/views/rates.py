@@ -15,15 +15,15 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.queries import categories, rates
-from mulin.apps.voice.queries.paging import DeepPaginator
+from mulin.apps.voice.queries.pagination import DeepPaginator
 from mulin.apps.voice.queries.rates import GROUPINGS, PARTS, RateScope, RateSet
 from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.rates import RateKind, list_months_back
 from mulin.core.groups.models import Group
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Place
 from mulin.core.places.queries import clean_public_place_path, list_communities
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 
 ROWS = 20
 SPANS = {1: gettext_lazy("这个月"), 3: gettext_lazy("最近三个月"), 12: gettext_lazy("最近一年")}

@@ -11,12 +11,12 @@ from django.utils.translation import gettext_noop
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES
 from mulin.core import gate, storage
-from mulin.core.access.actions.looks import write_access_log_rows
+from mulin.core.access.actions.access_log import write_access_log_rows
 from mulin.core.access.models import Look
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.records import sound
+from mulin.core.records import audio
 from mulin.core.records.models import Attachment
+from mulin.core.web.pages import Request, declare_page_access
 
 PLAYBACK_LOG_WINDOW = timedelta(minutes=2)  # a player asks for one recording in several ranges
 
@@ -41,4 +41,4 @@ def play_recording(request: Request, uuid: str) -> HttpResponse:
         raise Http404
     if request.method == "GET":
         _log_playback(request.viewer, voice, timezone.now())
-    return sound.serve_recording(request, data, row.content_type)
+    return audio.serve_recording(request, data, row.content_type)

@@ -15,15 +15,15 @@ from django.utils.translation import gettext as _
 from django.views.decorators.cache import never_cache
 
 from mulin.apps.voice.models import Voice
-from mulin.apps.voice.rules.words import strip_unstorable_characters
+from mulin.apps.voice.rules.text_cleaning import strip_unstorable_characters
 from mulin.apps.voice.wechat.receiving import IncomingMessage, MessageOutcome, receive_wechat_message
+from mulin.core.notifications.backends import OPENID
 from mulin.core.notifications.official_account import get_official_account_or_404
-from mulin.core.notifications.ports import OPENID
 from mulin.core.notifications.wechat_messages import LARGEST, BadMessageError, BadSignatureError
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import find_community_of_path
 from mulin.core.refusals import Refusal
+from mulin.core.web.pages import Request, declare_page_access
 
 MEDIA_ID = re.compile(r"[!-~]{1,256}")
 STICKER = "收到不支持的消息类型"  # WeChat sends this text, in brackets, for a sticker

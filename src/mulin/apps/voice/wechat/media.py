@@ -15,8 +15,8 @@ from mulin.core.gate import Viewer
 from mulin.core.jobs.work import JobRun
 from mulin.core.notifications.message import UndeliverableError
 from mulin.core.notifications.official_account import find_official_account
-from mulin.core.records import sound
-from mulin.core.records.sound import BadSound, ValidatedRecording
+from mulin.core.records import audio
+from mulin.core.records.audio import BadSound, ValidatedRecording
 from mulin.core.refusals import catch_refusal
 
 JOB = "voice.wechat_media"
@@ -36,7 +36,7 @@ def _download_media(work: JobRun, row: WeChatMessage) -> Photo | ValidatedRecord
     try:
         with work.held():
             data = account.fetch_media(row.media_key)
-            return Photo(data) if row.media_type == "image" else sound.validate_recording(data)
+            return Photo(data) if row.media_type == "image" else audio.validate_recording(data)
     except BadSound as refusal:
         return str(refusal)
     except UndeliverableError:

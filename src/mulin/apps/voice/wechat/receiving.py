@@ -9,12 +9,12 @@ from enum import StrEnum, auto
 from django.db import transaction
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import intake, whereabouts
+from mulin.apps.voice.actions import intake, location
 from mulin.apps.voice.models import Channel, Voice, WeChatMessage
-from mulin.apps.voice.rules.words import format_photo_placeholder, format_recording_placeholder
+from mulin.apps.voice.rules.text_cleaning import format_photo_placeholder, format_recording_placeholder
 from mulin.apps.voice.wechat import communities, links, media
 from mulin.core import jobs
-from mulin.core.access import limits, tokens
+from mulin.core.access import rate_limits, tokens
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import ANONYMOUS, SYSTEM, Grant
 from mulin.core.people.models import Person
@@ -54,7 +54,7 @@ def receive_wechat_message(message: IncomingMessage, now: datetime) -> tuple[Mes
     with transaction.atomic():
         result = idempotency.claim_form_token(key, now=now)
         if result is None:
-            if not limits.consume_attempt(
+            if not rate_limits.consume_attempt(
                 f"wechat:{message.openid}", limit=DAILY_LIMIT, window=timedelta(days=1), now=now
             ):
                 raise Refusal(_("今天从这里说的太多了。请明天再说，或者打值班电话，我们替您记。"))
@@ -88,7 +88,7 @@ def _store_message(message: IncomingMessage, now: datetime) -> tuple[MessageOutc
             intake.add_voice_supplement(number=number, words=text, by=replace(by, slips=frozenset([number])), now=now)
         if named and voice.place.kind == Kind.STREET:
             sorter = replace(SYSTEM, grants=(Grant("matter.open", voice.place_path),))
-            whereabouts.transfer_voice_to_community(
+            location.transfer_voice_to_community(
                 number=voice.thread.number, community=named, text="", by=sorter, now=now
             )
     elif bare:

@@ -16,13 +16,13 @@ from django.utils.translation import gettext as _
 from django.views.decorators.cache import never_cache
 
 from mulin.apps.voice.models import Voice, WeChatLink
-from mulin.apps.voice.views.remembering import OPENED
+from mulin.apps.voice.views.receipt_session import OPENED
 from mulin.apps.voice.wechat import links
-from mulin.core.access import pending, sessions
+from mulin.core.access import pending_sign_in, sessions
 from mulin.core.access.models import Card
 from mulin.core.access.viewers import SLIPS
 from mulin.core.notifications.official_account import get_official_account_or_404
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.web.pages import Request, declare_page_access
 
 ASKED, SENDER = "wechat.asked", "wechat.sender"  # session keys: the authorisation under way, and whom it found
 AUTHORISATION_TIMEOUT = timedelta(minutes=10)  # to come back from WeChat
@@ -59,7 +59,7 @@ def sign_in_with_wechat(request: Request) -> HttpResponse:
             "state": state,
             "until": int((now + AUTHORISATION_TIMEOUT).timestamp()),
             "link": "link" in request.GET,
-            "next": pending.clean_redirect_url(request, request.GET.get("next", "")),
+            "next": pending_sign_in.clean_redirect_url(request, request.GET.get("next", "")),
         }
         return redirect(account.authorize_url(request.build_absolute_uri(request.path), state))
     asked = request.session.pop(ASKED, None)

@@ -1,8 +1,8 @@
 """Actions on sign-in and access: logins, roles, passwords, cards, links and the access log."""
 
+from mulin.core.access.actions.access_log import log_access, seal_access_log_hour, seal_pending_access_log
+from mulin.core.access.actions.api_keys import create_api_key, revoke_api_key
 from mulin.core.access.actions.cards import issue_neighbour_card, revoke_card, sign_in_by_card, unlock_card
-from mulin.core.access.actions.keys import create_api_key, revoke_api_key
-from mulin.core.access.actions.links import create_unit_link, redeem_unit_link
 from mulin.core.access.actions.logins import (
     create_staff_login,
     create_unit_login,
@@ -10,11 +10,15 @@ from mulin.core.access.actions.logins import (
     enable_login,
     link_login_to_resident,
 )
-from mulin.core.access.actions.looks import log_access, seal_access_log_hour, seal_pending_access_log
 from mulin.core.access.actions.passwords import issue_initial_password, set_password, sign_in_by_password
 from mulin.core.access.actions.roles import grant_role, revoke_role
-from mulin.core.access.actions.second import reset_second_factor, start_second_factor_setup, verify_second_factor_code
-from mulin.core.access.actions.standing_in import appoint_stand_in, end_stand_in
+from mulin.core.access.actions.second_factor import (
+    reset_second_factor,
+    start_second_factor_setup,
+    verify_second_factor_code,
+)
+from mulin.core.access.actions.sign_in_links import create_unit_link, redeem_unit_link
+from mulin.core.access.actions.stand_ins import appoint_stand_in, end_stand_in
 from mulin.core.access.sessions import sign_in_as_demo_user
 
 __all__ = [

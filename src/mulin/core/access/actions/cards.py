@@ -10,7 +10,7 @@ from django.db.models import F
 from django.utils.translation import gettext as _
 
 from mulin.core.access import tokens
-from mulin.core.access.actions.acts import require_permission_or_system, write_access_entries
+from mulin.core.access.actions.access_thread import require_permission_or_system, write_access_entries
 from mulin.core.access.actions.logins import end_sessions
 from mulin.core.access.models import Card, Login
 from mulin.core.access.refusals import BadPin, CardLocked, ShownOnce, WrongCard

@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 from mulin import canon
 from mulin.core.access.grid_workers import MANAGE, list_grid_worker_candidates
 from mulin.core.gate import Viewer
+from mulin.core.parsing import phones
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.grids import normalize_grid_name
 from mulin.core.places.models import Grid, GridPlace, Place
@@ -20,7 +21,6 @@ from mulin.core.places.queries import COMMUNITIES
 from mulin.core.records import idempotency
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Changed, require
-from mulin.core.typed import phones
 
 LONGEST_NAME = 40
 

@@ -10,8 +10,8 @@ from django.core.exceptions import ValidationError
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.core.access import limits, tokens
-from mulin.core.access.actions.acts import require_login_manager, write_access_entries
+from mulin.core.access import rate_limits, tokens
+from mulin.core.access.actions.access_thread import require_login_manager, write_access_entries
 from mulin.core.access.actions.logins import end_sessions
 from mulin.core.access.models import Login
 from mulin.core.access.refusals import (
@@ -47,15 +47,16 @@ def sign_in_by_password(*, username: str, password: str, address: str, now: date
     """
     name = Login.normalize_username("".join(username.split()).casefold())  # all spellings of a name share its tries
     here = f"password:{name}@{address}"
-    allowed = limits.consume_attempt(here, limit=TRIES, window=WINDOW, now=now)
+    allowed = rate_limits.consume_attempt(here, limit=TRIES, window=WINDOW, now=now)
     if not (
-        allowed and limits.consume_attempt(f"password-anywhere:{name}", limit=TRIES_ANYWHERE, window=WINDOW, now=now)
+        allowed
+        and rate_limits.consume_attempt(f"password-anywhere:{name}", limit=TRIES_ANYWHERE, window=WINDOW, now=now)
     ):
         raise TooManyTries
     login = authenticate(username=name, password=password[:LONGEST])
     if login is None:
         raise WrongPassword
-    limits.reset_rate_limit(here)
+    rate_limits.reset_rate_limit(here)
     if login.first_until is not None and login.first_until <= now:
         raise FirstPasswordExpired
     return login
@@ -85,7 +86,7 @@ def set_password(login: Login, *, password: str, by: Viewer) -> None:
     login.set_password(password)
     login.first_until = None
     login.save(update_fields=["password", "first_until"])
-    limits.reset_rate_limit(f"password-anywhere:{login.username}")
+    rate_limits.reset_rate_limit(f"password-anywhere:{login.username}")
     end_sessions(login)
 
 

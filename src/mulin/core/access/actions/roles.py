@@ -7,7 +7,7 @@ from uuid import UUID
 
 from django.utils.translation import gettext as _
 
-from mulin.core.access.actions.acts import (
+from mulin.core.access.actions.access_thread import (
     require_login_manager,
     require_permission_or_system,
     require_remaining_administrator,

@@ -8,8 +8,8 @@ from django.db.models import QuerySet
 from django.shortcuts import get_object_or_404
 from django.utils.translation import gettext as _
 
+from mulin.core.access.actor_names import parse_ref_uuids
 from mulin.core.access.models import Login, SavedView
-from mulin.core.access.naming import parse_ref_uuids
 from mulin.core.gate import Viewer
 from mulin.core.refusals import Refusal
 

@@ -9,12 +9,12 @@ from django.http import Http404
 from django.shortcuts import get_object_or_404
 from django.utils.translation import gettext as _
 
-from mulin.core.access.hands import compute_task_hash
+from mulin.core.access.actor_names import parse_ref_uuids
 from mulin.core.access.models import Login, TakenTask
-from mulin.core.access.naming import parse_ref_uuids
+from mulin.core.access.task_assignment import compute_task_hash
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import Viewer
-from mulin.core.records import owed
+from mulin.core.records import tasks
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
@@ -31,7 +31,7 @@ def claim_or_release_tasks(*, tokens: Collection[str], taking: bool, by: Viewer,
     marks = {
         compute_task_hash(task)
         for kind in {kind for kind, _key in wanted}
-        for task in owed.list_open_tasks(by, now=now, only=kind)
+        for task in tasks.list_open_tasks(by, now=now, only=kind)
         if (kind, task.key) in wanted and task.kind.whose == "anyone"
     }
     if not marks:
@@ -49,7 +49,7 @@ def claim_or_release_tasks(*, tokens: Collection[str], taking: bool, by: Viewer,
 def release_tasks_of_barred_staff(*, keys: Sequence[str], barred: Callable[[Viewer], bool], now: datetime) -> None:
     """Release the tasks with these keys whose claimant is now `barred`, so that no colleague waits for them."""
     today = to_local_date(now)
-    marks = [compute_task_hash(owed.Task(kind, "", key, today)) for kind in owed.list_task_types() for key in keys]
+    marks = [compute_task_hash(tasks.Task(kind, "", key, today)) for kind in tasks.list_task_types() for key in keys]
     for taken in TakenTask.objects.filter(mark__in=marks).select_related("login"):
         if barred(build_login_viewer(taken.login, today=today, powers=False)):
             taken.delete()

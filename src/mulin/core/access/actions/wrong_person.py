@@ -8,7 +8,7 @@ from django.db import transaction
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
-from mulin.core.access.actions.acts import write_access_entries
+from mulin.core.access.actions.access_thread import write_access_entries
 from mulin.core.events import ConsentWithdrawn, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import queries

@@ -20,9 +20,13 @@ from mulin.core.access.forms import IdempotentForm, ResidentLinkForm, RoleGrantF
 from mulin.core.access.models import Card, Login, RoleGrant, SecondFactor
 from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.access.table import get_role_name
-from mulin.core.access.views.steward import build_account_list_link, list_managed_places, render_initial_password_slip
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.access.views.account_list import (
+    build_account_list_link,
+    list_managed_places,
+    render_initial_password_slip,
+)
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, Record, TimelineItem, serve_action, serve_record
 
 GRANTS_SHOWN = 50

@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core.access.actions.saved_views import create_saved_view, delete_saved_view, list_saved_views
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, serve_action
 
 LIST_ADDRESS = re.compile(r"(?P<path>/[\w-][\w/-]{0,198})\?(?P<query>[\w%=&+.~-]{1,2000})", re.ASCII)

@@ -17,8 +17,8 @@ from django.utils.translation import gettext_lazy
 from mulin.core import gate
 from mulin.core.access.actions.wrong_person import move_consent
 from mulin.core.access.person_lookup import resolve_person_field
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Consent, Person
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, Link, serve_action
 
 

@@ -3,13 +3,17 @@
 `set_roll_name_public` writes none: a person's withdrawal of consent must not appear in the register.
 """
 
-from mulin.core.meetings.actions.calling import add_agenda_item, call_meeting, create_meeting, request_meeting
+from mulin.core.meetings.actions.attendance import (
+    correct_seat_holder,
+    record_attendee_return,
+    record_sign_in_sheet,
+    sign_in_attendee,
+    sign_out_attendee,
+)
 from mulin.core.meetings.actions.conditions import classify_agenda_item, record_mediation_consent
 from mulin.core.meetings.actions.convening import CallDetails
-from mulin.core.meetings.actions.correcting import correct_agenda_item, remove_agenda_item, remove_sign_in
-from mulin.core.meetings.actions.deciding import close_meeting, record_item_result
-from mulin.core.meetings.actions.door import AlreadyThere, SignInLine
-from mulin.core.meetings.actions.inviting import (
+from mulin.core.meetings.actions.corrections import correct_agenda_item, remove_agenda_item, remove_sign_in
+from mulin.core.meetings.actions.invitations import (
     NewRollLine,
     add_to_roll,
     answer_invitation,
@@ -20,13 +24,9 @@ from mulin.core.meetings.actions.inviting import (
 from mulin.core.meetings.actions.minutes import annotate_minutes, confirm_minutes, object_to_minutes, post_minutes
 from mulin.core.meetings.actions.posting import publish_item_material, record_notice_posted
 from mulin.core.meetings.actions.postponing import cancel_meeting
-from mulin.core.meetings.actions.signing import (
-    correct_seat_holder,
-    record_attendee_return,
-    record_sign_in_sheet,
-    sign_in_attendee,
-    sign_out_attendee,
-)
+from mulin.core.meetings.actions.results import close_meeting, record_item_result
+from mulin.core.meetings.actions.scheduling import add_agenda_item, call_meeting, create_meeting, request_meeting
+from mulin.core.meetings.actions.seating import AlreadyThere, SignInLine
 from mulin.core.meetings.actions.sitting import (
     adjourn_without_quorum,
     open_meeting_sitting,

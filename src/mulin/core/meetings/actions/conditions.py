@@ -7,7 +7,7 @@ from datetime import date, datetime
 from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
-from mulin.core.meetings.actions.calling import clean_required_line
+from mulin.core.meetings.actions.scheduling import clean_required_line
 from mulin.core.meetings.actions.transition import meeting_transaction
 
 

@@ -13,9 +13,9 @@ from mulin.core.meetings.actions.transition import MeetingTransaction
 from mulin.core.meetings.models import Invitation
 from mulin.core.meetings.queries.procedures import get_procedure_in_force
 from mulin.core.meetings.rules import MeetingState, Procedure
-from mulin.core.meetings.rules.wording import describe_convenors
+from mulin.core.meetings.rules.procedure_text import describe_convenors
 from mulin.core.places.models import Place
-from mulin.core.places.normal import collapse_whitespace
+from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require
 

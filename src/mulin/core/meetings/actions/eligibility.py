@@ -10,7 +10,7 @@ from uuid import UUID
 from django.utils.translation import gettext as _
 
 from mulin.core.groups.models import GroupKind, Office
-from mulin.core.groups.serving import ServingMember, list_serving_members
+from mulin.core.groups.office_holders import ServingMember, list_serving_members
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Attendance, Capacity, Listed
 from mulin.core.meetings.rules.procedure import ELIGIBLE

@@ -11,12 +11,12 @@ from django.utils.translation import gettext as _
 from mulin.core.events import MinutesConfirmed, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.meetings import rules
-from mulin.core.meetings.actions.calling import clean_long_text
+from mulin.core.meetings.actions.scheduling import clean_long_text
 from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction
 from mulin.core.meetings.models import Attendance, Minutes, Objection
 from mulin.core.meetings.projection import hash_minutes_text
-from mulin.core.meetings.queries.identity import list_seats_of_logins
-from mulin.core.records.sealed import store_sealed_text
+from mulin.core.meetings.queries.name_matching import list_seats_of_logins
+from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.refusals import Changed, Refusal
 
 LONGEST_MINUTES, LONGEST_OBJECTION = 60_000, 4000

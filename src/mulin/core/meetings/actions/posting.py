@@ -9,7 +9,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
 from mulin.core.meetings import rules
-from mulin.core.meetings.actions.calling import clean_long_text, clean_required_line
+from mulin.core.meetings.actions.scheduling import clean_long_text, clean_required_line
 from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction
 from mulin.core.records.attachments import create_attachment
 from mulin.core.records.models import Attachment

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from datetime import datetime
 
 from mulin.core.gate import Viewer
-from mulin.core.meetings.actions.calling import (
+from mulin.core.meetings.actions.scheduling import (
     LONGEST_TITLE,
     clean_long_text,
     create_meeting_with_thread,

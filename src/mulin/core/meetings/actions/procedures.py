@@ -17,9 +17,9 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin import canon
-from mulin.core import gate, typed
+from mulin.core import gate, parsing
 from mulin.core.gate import Viewer
-from mulin.core.meetings import kinds
+from mulin.core.meetings import rule_kinds
 from mulin.core.meetings.actions.convening import require_place_and_convenor_fit
 from mulin.core.meetings.models import LocalFigures, Meeting, ProcedureVersion
 from mulin.core.meetings.queries.procedures import (
@@ -32,11 +32,11 @@ from mulin.core.meetings.queries.procedures import (
 )
 from mulin.core.meetings.rules import Procedure
 from mulin.core.meetings.rules.laws import parse_citation
-from mulin.core.meetings.rules.limits import is_laxer_than_law
+from mulin.core.meetings.rules.legal_limits import is_laxer_than_law
 from mulin.core.meetings.rules.procedure import LOCAL, UNVERIFIED
-from mulin.core.meetings.rules.usual import SHIPPED
+from mulin.core.meetings.rules.shipped_procedures import SHIPPED
 from mulin.core.places.models import Place
-from mulin.core.places.normal import collapse_whitespace
+from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import list_communities
 from mulin.core.records.calendar import VERB
@@ -50,7 +50,7 @@ def _clean_rule_source(source: str, starts_on: date, now: datetime) -> str:
     A source that looks like a stored citation is refused: its figure would be shown as the law's own.
     """
     source = collapse_whitespace(source).lstrip(UNVERIFIED)[:200]
-    if not typed.normalize_input(source) or source == LOCAL or parse_citation(source):
+    if not parsing.normalize_input(source) or source == LOCAL or parse_citation(source):
         raise Refusal(_("请写明按什么定的：哪条规定，或者谁决定的。"))
     if starts_on < to_local_date(now):
         raise Refusal(_("只能从今天或以后的日子算起。"))
@@ -58,7 +58,7 @@ def _clean_rule_source(source: str, starts_on: date, now: datetime) -> str:
 
 
 def _require_no_laxer_figures(above: Any, changed: Mapping[str, Any]) -> None:
-    kind = kinds.get_rule_kind(above.code)
+    kind = rule_kinds.get_rule_kind(above.code)
     for rule in kind.figures(above, ()):
         if rule.name in changed and kind.laxer(above, rule.name, changed[rule.name]):
             said = _("%(title)s：%(source)s规定“%(words)s”，本地只能定得更严。")
@@ -89,7 +89,7 @@ def create_procedure_version(
         changed = {name: value for name, value in figures.items() if getattr(before, name) != value}
         if not changed and starts_on >= before.starts_on:
             raise Refusal(_("没有改动。"))
-        _require_no_laxer_figures(kinds.get_rule_kind(code).shipped.get(code, before), changed)
+        _require_no_laxer_figures(rule_kinds.get_rule_kind(code).shipped.get(code, before), changed)
         sources = {**before.sources, **dict.fromkeys(changed, source)}
         made = replace(before, starts_on=starts_on, sources=sources, **changed)
         replaced.delete()
@@ -114,19 +114,19 @@ def override_procedure_locally(
     A figure set back to the sub-district's value follows the sub-district again. `figures` are compared with
     `get_latest_local_rules`. The community's rows from that day on are replaced; meetings keep their stored rules.
     """
-    kind = kinds.get_rule_kind(code)
+    kind = rule_kinds.get_rule_kind(code)
     require_permission_at(by, kind.verb, place.path)
     source = _clean_rule_source(source, starts_on, now)
     with transaction.atomic():
         gate.get_visible_or_404(list_communities().select_for_update(), by, "read", pk=place.pk)
         street = (
             get_procedure_in_force(code, starts_on)
-            if kind is kinds.MEETING_RULE_KIND
+            if kind is rule_kinds.MEETING_RULE_KIND
             else get_rules_in_force(code, starts_on)
         )
         before = get_latest_local_rules(code, place.path, to_local_date(now))
         changed = {name: value for name, value in figures.items() if getattr(before, name) != value}
-        if kind is kinds.MEETING_RULE_KIND:
+        if kind is rule_kinds.MEETING_RULE_KIND:
             _require_valid_local_override(street, place, changed)
         if not changed and starts_on >= before.starts_on:
             raise Refusal(_("没有改动。"))

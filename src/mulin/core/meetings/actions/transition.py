@@ -12,7 +12,7 @@ from typing import Any
 
 from mulin.core.gate import Viewer
 from mulin.core.meetings import rules
-from mulin.core.meetings.actions.informing import notify_meeting_changes
+from mulin.core.meetings.actions.notifying import notify_meeting_changes
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.projection import save_meeting_state, update_meeting_child_rows
 from mulin.core.places.permission import require_permission_at

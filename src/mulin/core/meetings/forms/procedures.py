@@ -7,8 +7,8 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.fields import DayField, WholeNumberField
-from mulin.core.meetings import kinds
+from mulin.core.forms.fields import DayField, WholeNumberField
+from mulin.core.meetings import rule_kinds
 from mulin.core.meetings.rules import Share
 
 SHARES = {
@@ -80,7 +80,7 @@ class ProcedureForm(forms.Form):
 
     def __init__(self, *args: Any, procedure: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        if own := kinds.get_rule_kind(procedure.code).fields:
+        if own := rule_kinds.get_rule_kind(procedure.code).fields:
             self.fields = own(procedure) | {name: self.fields[name] for name in ("starts_on", "source")}
         for name in self.fields.keys() - {"starts_on", "source"}:
             self.fields[name].initial = getattr(procedure, name)

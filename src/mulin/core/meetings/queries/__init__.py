@@ -1,23 +1,6 @@
 """Queries about meetings. Reads never open a transaction."""
 
-from mulin.core.meetings.queries.course import list_related_meetings
-from mulin.core.meetings.queries.listing import (
-    HELD_STATES,
-    get_visible_threads_by_number,
-    list_meeting_attendance,
-    list_offices_for_meeting,
-    list_visible_meetings,
-    search_possible_attendees,
-)
-from mulin.core.meetings.queries.preparing import (
-    MeetingProgress,
-    build_meeting_progress,
-    compute_earliest_meeting_day,
-    describe_roll_shortfall,
-    list_previous_roll,
-)
-from mulin.core.meetings.queries.procedures import get_procedure_in_force, list_procedures_in_force
-from mulin.core.meetings.queries.standing import (
+from mulin.core.meetings.queries.compliance import (
     InviteeRow,
     compute_meeting_headcount,
     list_meeting_invitees,
@@ -26,6 +9,23 @@ from mulin.core.meetings.queries.standing import (
     list_visible_roll,
     load_meeting_state,
 )
+from mulin.core.meetings.queries.listing import (
+    HELD_STATES,
+    get_visible_threads_by_number,
+    list_meeting_attendance,
+    list_offices_for_meeting,
+    list_visible_meetings,
+    search_possible_attendees,
+)
+from mulin.core.meetings.queries.preparation import (
+    MeetingProgress,
+    build_meeting_progress,
+    compute_earliest_meeting_day,
+    describe_roll_shortfall,
+    list_previous_roll,
+)
+from mulin.core.meetings.queries.procedures import get_procedure_in_force, list_procedures_in_force
+from mulin.core.meetings.queries.related_meetings import list_related_meetings
 
 __all__ = [
     "HELD_STATES",

@@ -11,7 +11,7 @@ from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
 from mulin import canon
-from mulin.core.meetings import kinds
+from mulin.core.meetings import rule_kinds
 from mulin.core.meetings.models import LocalFigures, ProcedureVersion
 from mulin.core.meetings.rules import Procedure
 from mulin.core.refusals import Refusal
@@ -30,14 +30,14 @@ def build_procedure_columns(rules: Any) -> dict[str, Any]:
 
 def parse_procedure_row(row: ProcedureVersion) -> Any:
     """Return the rules stored in a `ProcedureVersion` row."""
-    return kinds.get_rule_kind(row.code).read(json.loads(row.facts), json.loads(row.sources))
+    return rule_kinds.get_rule_kind(row.code).read(json.loads(row.facts), json.loads(row.sources))
 
 
 def apply_local_figures(street: Any, row: LocalFigures | None) -> Any:
     """Return rules with a community's overrides; one lapses when the law or the sub-district becomes stricter."""
     if row is None:
         return street
-    kind, figures, sources = kinds.get_rule_kind(street.code), json.loads(row.figures), json.loads(row.sources)
+    kind, figures, sources = rule_kinds.get_rule_kind(street.code), json.loads(row.figures), json.loads(row.sources)
     wanted = kind.read(street.facts() | figures, {})
     own = {name: getattr(wanted, name) for name in figures}
     own = {name: value for name, value in own.items() if not kind.laxer(street, name, value)}
@@ -61,7 +61,7 @@ def _pick_version_for_day(versions: list[Any], day: date) -> Any:
 def list_rule_versions(code: str, path: str = "") -> list[Any]:
     """List all versions of a set of rules, planned ones too, newest first; with a path, for that community."""
     street = [parse_procedure_row(row) for row in ProcedureVersion.objects.filter(code=code).order_by("-starts_on")]
-    if (kind := kinds.get_rule_kind(code)) is not kinds.MEETING_RULE_KIND:
+    if (kind := rule_kinds.get_rule_kind(code)) is not rule_kinds.MEETING_RULE_KIND:
         street.append(kind.shipped[code])
     local = list(LocalFigures.objects.filter(code=code, place__path=path).order_by("-starts_on")) if path else []
     return [
@@ -89,7 +89,7 @@ def list_procedures_in_force(day: date, path: str = "") -> list[Procedure]:
     ]
 
 
-def list_app_rules_in_force(kind: kinds.RuleKind, day: date, path: str = "") -> list[Any]:
+def list_app_rules_in_force(kind: rule_kinds.RuleKind, day: date, path: str = "") -> list[Any]:
     """List an app's rules in force on a day; with a community's path, with its own figures."""
     holding = {
         **kind.shipped,

@@ -4,8 +4,7 @@ Only `apply_meeting_entry` and `fold_meeting_entries` know which event may follo
 `mulin verify` checks every stored entry again: both must agree. `list_action_violations` lists the reasons against an action.
 """
 
-from mulin.core.meetings.rules.calling import MAX_TIME_AHEAD, MAX_TIME_BACK
-from mulin.core.meetings.rules.claims import get_claimed_event_types, register_event_types
+from mulin.core.meetings.rules.app_event_types import get_claimed_event_types, register_event_types
 from mulin.core.meetings.rules.meeting import apply_meeting_entry, fold_meeting_entries
 from mulin.core.meetings.rules.presence import (
     Headcount,
@@ -19,6 +18,7 @@ from mulin.core.meetings.rules.presence import (
     list_voting_seats,
 )
 from mulin.core.meetings.rules.procedure import LOCAL, NO_PROCEDURE, UNVERIFIED, Procedure, deserialize_procedure
+from mulin.core.meetings.rules.scheduling import MAX_TIME_AHEAD, MAX_TIME_BACK
 from mulin.core.meetings.rules.share import Share
 from mulin.core.meetings.rules.state import (
     HELD_PHASES,

@@ -7,7 +7,7 @@ from datetime import date
 
 from django.utils.translation import gettext as _
 
-from mulin.core.meetings.rules.asking import (
+from mulin.core.meetings.rules.preconditions import (
     get_agenda_item,
     get_event_time,
     get_signed_in_seat,

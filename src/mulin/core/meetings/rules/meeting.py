@@ -11,26 +11,26 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.core.meetings.rules import calling, claims, correcting, ending, sitting
+from mulin.core.meetings.rules import app_event_types, corrections, ending, scheduling, sitting
 from mulin.core.meetings.rules.state import MeetingEntry, MeetingState
 from mulin.core.refusals import Refusal
 
 _STEPS: dict[str, Callable[[Any, MeetingEntry], MeetingState]] = {
-    "wanted": calling.apply_meeting_requested,
-    "called": calling.apply_meeting_called,
-    "item_added": calling.apply_item_added,
-    "item_corrected": correcting.apply_item_corrected,
-    "item_struck": correcting.apply_item_removed,
-    "item_classified": calling.apply_item_classified,
-    "consent_noted": calling.apply_consent_noted,
-    "material_sent": calling.apply_material_sent,
-    "enlisted": calling.apply_added_to_roll,
-    "struck_off": calling.apply_removed_from_roll,
-    "invited": calling.apply_invitation_sent,
-    "invitation_answered": calling.apply_invitation_answered,
-    "notice_posted": calling.apply_notice_posted,
+    "wanted": scheduling.apply_meeting_requested,
+    "called": scheduling.apply_meeting_called,
+    "item_added": scheduling.apply_item_added,
+    "item_corrected": corrections.apply_item_corrected,
+    "item_struck": corrections.apply_item_removed,
+    "item_classified": scheduling.apply_item_classified,
+    "consent_noted": scheduling.apply_consent_noted,
+    "material_sent": scheduling.apply_material_sent,
+    "enlisted": scheduling.apply_added_to_roll,
+    "struck_off": scheduling.apply_removed_from_roll,
+    "invited": scheduling.apply_invitation_sent,
+    "invitation_answered": scheduling.apply_invitation_answered,
+    "notice_posted": scheduling.apply_notice_posted,
     "signed_in": sitting.apply_signed_in,
-    "sign_in_struck": correcting.apply_sign_in_removed,
+    "sign_in_struck": corrections.apply_sign_in_removed,
     "signed_out": sitting.apply_signed_out,
     "came_back": sitting.apply_attendee_returned,
     "stood_aside": sitting.apply_attendee_recused,
@@ -47,14 +47,14 @@ _STEPS: dict[str, Callable[[Any, MeetingEntry], MeetingState]] = {
     "annotated": ending.apply_minutes_annotated,
     "redacted": ending.apply_text_redacted,
 }
-claims.register_event_types(_STEPS, claims.MEETING)
+app_event_types.register_event_types(_STEPS, app_event_types.MEETING)
 
 
 def apply_meeting_entry(state: MeetingState | None, said: MeetingEntry) -> MeetingState:
     """Return a meeting's state after one more entry; refuse an entry that the rules do not allow."""
     move = _STEPS.get(said.verb)
     # An app's own event on this thread: the app folds it, and the meeting's state is unaffected.
-    if move is None and state is not None and said.verb in claims.get_claimed_event_types():
+    if move is None and state is not None and said.verb in app_event_types.get_claimed_event_types():
         return state
     if move is None:
         raise Refusal(_("会议里没有这一步：%(verb)s。") % {"verb": said.verb})

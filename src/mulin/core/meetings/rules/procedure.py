@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from datetime import date
 from typing import Any
 
-from mulin.core import language
+from mulin.core.i18n import language
 from mulin.core.meetings.rules.share import Share
 
 LOCAL = "local"  # the source of a figure that this place has set for itself

@@ -11,7 +11,7 @@ from datetime import datetime
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.meetings.rules.asking import (
+from mulin.core.meetings.rules.preconditions import (
     get_agenda_item,
     get_event_time,
     get_signed_in_seat,

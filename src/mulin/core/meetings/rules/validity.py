@@ -8,13 +8,13 @@ from datetime import date, datetime, timedelta
 
 from django.utils.translation import gettext as _
 
-from mulin.core.language import format_short_date
+from mulin.core.i18n.language import format_short_date
 from mulin.core.meetings.rules.composition import list_call_violations, list_roll_violations
-from mulin.core.meetings.rules.moments import to_local_date
 from mulin.core.meetings.rules.powers import list_obstacles_to_resolution, list_obstacles_to_vote
 from mulin.core.meetings.rules.presence import count_entitled_voters, describe_missing_quorum, list_eligible_roll_lines
 from mulin.core.meetings.rules.procedure import Procedure
 from mulin.core.meetings.rules.state import HELD_PHASES, AgendaItemState, MeetingPhase, MeetingState
+from mulin.core.meetings.rules.time_formats import to_local_date
 from mulin.core.refusals import Refusal
 
 SIGN_IN_LEAD_TIME = timedelta(hours=3)  # how long before the start people may sign in

@@ -9,10 +9,10 @@ from itertools import groupby
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, pgettext_lazy
 
+from mulin.core.i18n.stored_titles import translate_stored_text
 from mulin.core.records import entry_text
 from mulin.core.records.models import Thread
 from mulin.core.records.writing import EntryData
-from mulin.core.retelling import translate_stored_text
 from mulin.core.workbench import TimelineItem
 from mulin.core.workbench.action_pages import Text
 from mulin.core.workbench.register_history import build_register_timeline

@@ -12,10 +12,10 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core.meetings import actions, queries
-from mulin.core.meetings.forms.preparing import InvitationAnswerForm, MeetingInvitationForm
-from mulin.core.meetings.views.asked import get_managed_meeting_or_404, list_groups_near_meeting
+from mulin.core.meetings.forms.preparation import InvitationAnswerForm, MeetingInvitationForm
+from mulin.core.meetings.views.page_context import get_managed_meeting_or_404, list_groups_near_meeting
 from mulin.core.meetings.views.record import build_meeting_subject
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_action
 
 

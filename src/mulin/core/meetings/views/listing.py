@@ -12,13 +12,13 @@ from django.utils.http import urlencode
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
-from mulin.core.exports import NOBODY
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.i18n.stored_titles import translate_stored_text
 from mulin.core.meetings import queries
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.table import build_meeting_export_rows
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.list_filters import build_exact_place_filters
-from mulin.core.retelling import translate_stored_text
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Cell,
     ChoiceFilter,

@@ -9,9 +9,9 @@ from django.http import HttpResponse
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.exports import NOBODY
-from mulin.core.pages import Request
+from mulin.core.exports.disclosure import NOBODY
 from mulin.core.places.models import Place
+from mulin.core.web.pages import Request
 from mulin.core.workbench import (
     Cell,
     Column,

@@ -14,7 +14,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
-from mulin.core.meetings import kinds, queries
+from mulin.core.meetings import queries, rule_kinds
 from mulin.core.meetings.actions.procedures import create_procedure_version, override_procedure_locally
 from mulin.core.meetings.forms.procedures import ProcedureForm
 from mulin.core.meetings.models import LocalFigures, Meeting
@@ -24,15 +24,15 @@ from mulin.core.meetings.queries.procedures import (
     list_app_rules_in_force,
     list_rule_versions,
 )
-from mulin.core.meetings.rules.wording import summarize_procedure
-from mulin.core.meetings.views.asked import find_viewer_community
+from mulin.core.meetings.rules.procedure_text import summarize_procedure
+from mulin.core.meetings.views.page_context import find_viewer_community
 from mulin.core.meetings.views.procedure_pages import render_staff_procedure_list, render_staff_procedure_record
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import COMMUNITIES, list_communities
 from mulin.core.records.calendar import VERB
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, Link, serve_action
 
 
@@ -58,7 +58,7 @@ def list_procedures_page(request: Request) -> HttpResponse:
     groups = [(course, [(one, summarize_procedure(one)) for one in steps]) for course, steps in found]
     others = [
         (kind, [(one, kind.in_short(one)) for one in list_app_rules_in_force(kind, today, path)])
-        for kind in kinds.list_app_kinds()
+        for kind in rule_kinds.list_app_kinds()
     ]
     if _may_manage_procedures(request):
         return render_staff_procedure_list(request, groups, others, place)
@@ -83,7 +83,7 @@ def _list_communities_with_overrides(code: str, today: date) -> list[Place]:
 @declare_page_access(everybody=True)
 def show_procedure_detail(request: Request, code: str) -> HttpResponse:
     """Show one procedure with each figure, its source and the earlier versions."""
-    viewer, today, kind = request.viewer, to_local_date(timezone.now()), kinds.get_rule_kind(code)
+    viewer, today, kind = request.viewer, to_local_date(timezone.now()), rule_kinds.get_rule_kind(code)
     meeting, version = None, request.GET.get("version")
     if number := request.GET.get("meeting", "").replace("\x00", ""):
         following = Meeting.objects.filter(procedure__startswith=f"{code}@").select_related("thread", "place")
@@ -110,7 +110,7 @@ def show_procedure_detail(request: Request, code: str) -> HttpResponse:
         "versions": list(zip(versions, last_days, strict=True)),
         "since": held.starts_on if held != versions[-1] else None,
         "kind": kind,
-        "may_call": kind is kinds.MEETING_RULE_KIND and viewer.can_somewhere("meeting.call"),
+        "may_call": kind is rule_kinds.MEETING_RULE_KIND and viewer.can_somewhere("meeting.call"),
         "may_change": viewer.can_somewhere(VERB),
         "may_differ": place and viewer.can(kind.verb, place.path) and held.held_in in ("", place.kind),
     }
@@ -120,7 +120,7 @@ def show_procedure_detail(request: Request, code: str) -> HttpResponse:
 
 
 def _serve_procedure_form(request: Request, one: Any, place: Place | None) -> HttpResponse:
-    now, by, kept = timezone.now(), request.viewer, kinds.get_rule_kind(one.code).kept
+    now, by, kept = timezone.now(), request.viewer, rule_kinds.get_rule_kind(one.code).kept
     query = f"?place={place.code}" if place else ""
 
     def save(form: ProcedureForm) -> None:
@@ -159,7 +159,7 @@ def edit_procedure(request: Request, code: str) -> HttpResponse:
 def edit_local_procedure(request: Request, code: str, community: str) -> HttpResponse:
     """Show and handle the form that changes a procedure's figures for one community."""
     place = gate.get_visible_or_404(list_communities(), request.viewer, "read", code=community)
-    require_permission_at(request.viewer, kinds.get_rule_kind(code).verb, place.path)
+    require_permission_at(request.viewer, rule_kinds.get_rule_kind(code).verb, place.path)
     if _list_versions_or_404(code, None)[0].held_in not in ("", place.kind):
         raise Http404
     return _serve_procedure_form(

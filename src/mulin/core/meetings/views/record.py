@@ -13,17 +13,17 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.core.language import format_short_date
-from mulin.core.meetings import beforehand, queries, rules
+from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.stored_titles import translate_stored_text
+from mulin.core.meetings import pre_meeting_input, queries, rules
 from mulin.core.meetings.models import Meeting
-from mulin.core.meetings.rules.wording import summarize_procedure
-from mulin.core.meetings.views.asked import get_managed_meeting_or_404
+from mulin.core.meetings.rules.procedure_text import summarize_procedure
 from mulin.core.meetings.views.history import MEETING_HEADINGS, Heading, build_thread_timeline
 from mulin.core.meetings.views.listing import TITLE, build_meeting_status_cell
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.meetings.views.page_context import get_managed_meeting_or_404
 from mulin.core.records.days import to_local_date
 from mulin.core.registry import Registry
-from mulin.core.retelling import translate_stored_text
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, Link, Record, build_due_cell, serve_record
 
 
@@ -176,8 +176,10 @@ def _build_context(
             (order, item, threads.get(item.about), subjects.get(order)) for order, item in sorted(state.items.items())
         ],
         "guests": queries.list_meeting_invitees(row),
-        "coming": beforehand.summarize_expected_attendees(row, viewer) if row.state == Meeting.State.NOTICED else None,
-        "sent": beforehand.list_pre_meeting_input(row, viewer) if row.starts_at else [],
+        "coming": pre_meeting_input.summarize_expected_attendees(row, viewer)
+        if row.state == Meeting.State.NOTICED
+        else None,
+        "sent": pre_meeting_input.list_pre_meeting_input(row, viewer) if row.starts_at else [],
         "panels": [part.template for part in extensions if part.template],
         "history": build_thread_timeline(row.thread, headings),
     }

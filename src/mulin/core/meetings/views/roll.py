@@ -17,22 +17,22 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
-from mulin.core.exports import Disclosure, iter_column_uuids
+from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
 from mulin.core.groups import queries as groups
 from mulin.core.meetings import actions, queries, rules
-from mulin.core.meetings.forms.preparing import AddToRollForm, PublishNameForm
+from mulin.core.meetings.forms.preparation import AddToRollForm, PublishNameForm
 from mulin.core.meetings.models import Capacity, Listed, Meeting
 from mulin.core.meetings.personal_data import ERASED_NAME
-from mulin.core.meetings.queries.identity import match_pasted_names
-from mulin.core.meetings.queries.preparing import list_previous_roll
+from mulin.core.meetings.queries.name_matching import match_pasted_names
+from mulin.core.meetings.queries.preparation import list_previous_roll
 from mulin.core.meetings.rules.procedure import ELIGIBLE
 from mulin.core.meetings.table import build_roll_export_rows
-from mulin.core.meetings.views.asked import get_managed_meeting_or_404, list_groups_near_meeting
+from mulin.core.meetings.views.page_context import get_managed_meeting_or_404, list_groups_near_meeting
 from mulin.core.meetings.views.record import build_meeting_link, build_meeting_subject
-from mulin.core.pages import Request, declare_page_access
-from mulin.core.people.calling import build_call_cell
+from mulin.core.people.call_button import build_call_cell
 from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
     ActionSubject,

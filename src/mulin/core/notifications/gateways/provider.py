@@ -15,11 +15,11 @@ from urllib.request import Request, urlopen
 from django.conf import settings
 from django.utils import timezone
 
-from mulin.core.notifications.gateways import fitting
-from mulin.core.notifications.gateways.fitting import Template
+from mulin.core.notifications.backends import SettingError
+from mulin.core.notifications.gateways import template_filling
+from mulin.core.notifications.gateways.template_filling import Template
 from mulin.core.notifications.message import VARIABLES, Message, RefusedError, UndeliverableError, build_text_message
-from mulin.core.notifications.ports import SettingError
-from mulin.core.notifications.short_forms import ShortMessage, TemplateKind
+from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
 
 TIMEOUT = 10  # seconds
 # What SMS providers refuse in a variable: a web address, a host name, an IP address, a mobile number.
@@ -75,10 +75,12 @@ class Account:
             return len(value) <= limit(name)
 
         general = self.templates[TemplateKind.NEWS]
-        fitted = fitting.fit_message_to_template(message, {TemplateKind.NEWS: general}, accepts, opens_link=False)
+        fitted = template_filling.fit_message_to_template(
+            message, {TemplateKind.NEWS: general}, accepts, opens_link=False
+        )
         if message.whole and not fitted.whole:
             raise UndeliverableError("the template cannot carry the message")
-        return fitting.fill_template_variables(fitted, general, accepts)
+        return template_filling.fill_template_variables(fitted, general, accepts)
 
 
 def _read_template(prefix: str, suffix: str) -> Template:
@@ -104,14 +106,14 @@ class FittingGateway(TemplateGateway):
 
     def fit(self, message: Message) -> Message:
         """Return the message as it would be sent; its `whole` says whether nothing was left out."""
-        return fitting.fit_message_to_template(
+        return template_filling.fit_message_to_template(
             message, self.account.templates, self.accepts, opens_link=self.opens_link
         )
 
     def fill(self, message: Message) -> tuple[str, dict[str, str]]:
         """Return the template's code and variables for a fitted message."""
         template = self.account.templates.get(message.form) or self.account.templates[TemplateKind.NEWS]
-        return template.code, fitting.fill_template_variables(message, template, self.accepts)
+        return template.code, template_filling.fill_template_variables(message, template, self.accepts)
 
     def send(self, *, to: str, text: str, key: str) -> None:
         """Send an operator's alarm, split over as many messages as needed: no worker would pass on the rest."""
@@ -128,7 +130,7 @@ class FittingGateway(TemplateGateway):
 
         text = UNSENDABLE.sub("（略）", text)
         pieces = (
-            fitting.split_text_to_fit(text, lambda piece: build_message(piece).whole)
+            template_filling.split_text_to_fit(text, lambda piece: build_message(piece).whole)
             if build_message("无").whole
             else [text]
         )

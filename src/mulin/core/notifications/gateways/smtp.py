@@ -10,9 +10,9 @@ from django.core.mail import EmailMessage
 from django.core.validators import validate_email
 from django.utils import timezone
 
+from mulin.core.notifications.backends import SettingError
 from mulin.core.notifications.gateways.provider import get_required_gateway_setting, log_provider_refusal
 from mulin.core.notifications.message import Message, UndeliverableError, build_text_message
-from mulin.core.notifications.ports import SettingError
 
 PERMANENT = 500  # SMTP replies from here on mean that trying again will not help
 SECURITY = ("ssl", "starttls", "none")

@@ -10,6 +10,7 @@ from urllib.parse import urlencode
 from django.conf import settings
 from django.core.cache import cache
 
+from mulin.core.notifications.backends import OPENID, SettingError
 from mulin.core.notifications.gateways.provider import (
     Account,
     FittingGateway,
@@ -18,7 +19,6 @@ from mulin.core.notifications.gateways.provider import (
     request_provider_json,
 )
 from mulin.core.notifications.message import Message, UndeliverableError
-from mulin.core.notifications.ports import OPENID, SettingError
 from mulin.core.notifications.wechat_messages import AES_KEY, WeChatEnvelope
 
 API = "https://api.weixin.qq.com"

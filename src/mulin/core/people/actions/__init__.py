@@ -8,13 +8,9 @@ Data subject requests and their answers are entries, because they must be provab
 references and seals. Merging two records of one person, and undoing that, are entries too.
 """
 
+from mulin.core.people.actions.bulk_registration import ImportedPerson, bulk_register_people
 from mulin.core.people.actions.consents import record_consent, record_consents_in_bulk, withdraw_consent
-from mulin.core.people.actions.delegations import create_delegation, end_delegation
-from mulin.core.people.actions.many import ImportedPerson, bulk_register_people
-from mulin.core.people.actions.merging import merge_people, record_not_duplicates, remove_second_home, unmerge_people
-from mulin.core.people.actions.moving import move_person, record_departure, undo_departure
-from mulin.core.people.actions.registering import add_person, compute_person_version, find_or_add_person, update_person
-from mulin.core.people.actions.rights import (
+from mulin.core.people.actions.data_requests import (
     FIELDS,
     Correction,
     create_data_request,
@@ -23,6 +19,10 @@ from mulin.core.people.actions.rights import (
     grant_erasure_request,
     refuse_data_request,
 )
+from mulin.core.people.actions.delegations import create_delegation, end_delegation
+from mulin.core.people.actions.merging import merge_people, record_not_duplicates, remove_second_home, unmerge_people
+from mulin.core.people.actions.moves import move_person, record_departure, undo_departure
+from mulin.core.people.actions.registration import add_person, compute_person_version, find_or_add_person, update_person
 
 __all__ = [
     "FIELDS",

@@ -15,7 +15,7 @@ from mulin.core.gate import Viewer
 from mulin.core.people import consent
 from mulin.core.people.models import Consent, Person, Purpose
 from mulin.core.people.queries import load_consent_facts
-from mulin.core.places.normal import collapse_whitespace
+from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 

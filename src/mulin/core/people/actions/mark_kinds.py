@@ -12,9 +12,9 @@ from mulin.core.gate import Viewer
 from mulin.core.people import facts
 from mulin.core.people.mark_rules import require_allowed_subject, require_not_stored_elsewhere
 from mulin.core.people.models import APPROVE, SENSITIVE, Mark, MarkKind
-from mulin.core.people.particulars import clean_unencrypted_text
+from mulin.core.people.personal_details import clean_unencrypted_text
 from mulin.core.places.models import Place
-from mulin.core.places.normal import build_name_key
+from mulin.core.places.normalization import build_name_key
 from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import Refusal, require
 

@@ -13,7 +13,7 @@ from mulin.core.gate import Viewer
 from mulin.core.people.mark_kinds import get_mark_kinds_by_code, list_mark_kinds_at
 from mulin.core.people.mark_rules import compute_review_date, require_allowed_subject
 from mulin.core.people.models import SENSITIVE, Mark, MarkKind, Person
-from mulin.core.people.particulars import clean_unencrypted_text
+from mulin.core.people.personal_details import clean_unencrypted_text
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require

@@ -19,8 +19,8 @@ from mulin.core.people import departures, merging, search
 from mulin.core.people.entry_text import LIST_KIND, LIST_TITLE
 from mulin.core.people.merging import MergeContext
 from mulin.core.people.models import Departure, Different, Merge, Person
-from mulin.core.places.acts import PlaceEntryWriter, write_place_entries
 from mulin.core.places.permission import require_permission_at
+from mulin.core.places.place_entries import PlaceEntryWriter, write_place_entries
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import Refusal, require
 

@@ -9,7 +9,7 @@ from django.db.models import Q
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.core import typed
+from mulin.core import parsing
 from mulin.core.people.ages import build_min_age_filter, build_under_age_filter, compute_age, has_reached_age
 from mulin.core.people.facts.catalogue import (
     EVERYBODY,
@@ -115,7 +115,7 @@ FACTS = (
         ("出生年份", "出生年", "生年"),
         lambda reading: {one.pk: one.birth_year for one in reading.people},
         build_range_criterion("birth_year"),
-        read=typed.parse_birth_year,
+        read=parsing.parse_birth_year,
     ),
     Fact(
         "age",
@@ -124,7 +124,7 @@ FACTS = (
         ("年龄", "周岁", "实足年龄", "实际年龄", "岁数", "现年"),
         lambda reading: {one.pk: _compute_certain_age(one, reading.day) for one in reading.people},
         Criterion(_build_age_match, _describe_age_range, (*BANDS, "90..", UNKNOWN), _merge_age_ranges),
-        read=lambda text: typed.parse_int(text.removesuffix("岁").removesuffix("周")),
+        read=lambda text: parsing.parse_int(text.removesuffix("岁").removesuffix("周")),
     ),
     Fact(
         "birthday",

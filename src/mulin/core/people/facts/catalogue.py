@@ -14,10 +14,10 @@ from typing import Any, TypeVar
 from django.db.models import Q
 from django.utils.translation import gettext as _
 
-from mulin.core import typed
+from mulin.core import parsing
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
-from mulin.core.places.normal import build_name_key, collapse_whitespace
+from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.places.queries import get_community_path
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
@@ -129,7 +129,7 @@ class Fact:
     verb
         Needed where she lives, beyond seeing her. Without it her value is unknown.
     logged_as
-        The field under which a look at it is written to the access log; a key of `core.access.naming.get_access_log_field_labels`.
+        The field under which a look at it is written to the access log; a key of `core.access.actor_names.get_access_log_field_labels`.
     of_household
         All members of a household have the same value.
     place_path
@@ -157,12 +157,12 @@ class Fact:
     def parse(self, text: str) -> Value:
         """Parse a spreadsheet cell; return None if empty or "not known", and raise `Refusal` if unreadable."""
         written = collapse_whitespace(text)
-        if typed.normalize_input(written) in _SAID_UNKNOWN:
+        if parsing.normalize_input(written) in _SAID_UNKNOWN:
             return None
         readers: dict[FactType, Callable[[str], Value]] = {
             FactType.TEXT: str,
-            FactType.NUMBER: typed.parse_int,
-            FactType.DAY: typed.parse_typed_date,
+            FactType.NUMBER: parsing.parse_int,
+            FactType.DAY: parsing.parse_typed_date,
             FactType.YES_NO: self._parse_yes_no,
             FactType.CHOICE: self._parse_choice,
         }

@@ -18,7 +18,7 @@ from mulin.core.people.facts.catalogue import MOST_KEYS, Fact, FactContext, Fact
 from mulin.core.people.models import Person
 from mulin.core.people.queries import list_current_residents
 from mulin.core.places.models import Kind
-from mulin.core.places.normal import build_natural_sort_key
+from mulin.core.places.normalization import build_natural_sort_key
 
 HouseholdKey = tuple[str, int]
 _RANKS = {relation: rank for rank, relation in enumerate(Relation.values)}

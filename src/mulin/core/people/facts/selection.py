@@ -13,7 +13,7 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
-from mulin.core import gate, typed
+from mulin.core import gate, parsing
 from mulin.core.gate import Viewer
 from mulin.core.people.access_log import log_person_access
 from mulin.core.people.facts.catalogue import EVERYBODY, ConditionMatch, Criterion, Fact, FactContext, get_facts
@@ -32,7 +32,7 @@ PURPOSE = gettext_noop("查名单或做统计")
 
 def parse_selection_date(text: str) -> date:
     """Parse the date on which a selection is evaluated, refusing an implausible year."""
-    day = typed.parse_typed_date(text)
+    day = parsing.parse_typed_date(text)
     if not FIRST_YEAR <= day.year <= LAST_YEAR:
         raise Refusal(_("看不懂日期“%(text)s”。请像 2026-11-03 这样写。") % {"text": text})
     return day
@@ -90,7 +90,7 @@ class Selection:
         # A key with a dot names a row, such as a mark. If that is gone, the list must not silently grow.
         conditions = [Condition(key, values) for key, values in given.items() if key in known or "." in key]
         conditions += map(Condition.from_text, given.get(ALSO, ()))
-        low, high = (typed.parse_int(given[end][-1]) if end in given else None for end in (AGE_FROM, AGE_TO))
+        low, high = (parsing.parse_int(given[end][-1]) if end in given else None for end in (AGE_FROM, AGE_TO))
         if low is not None and high is not None and low > high:
             raise Refusal(_("年龄的下限比上限还大，请核对。"))
         conditions += [] if low is None and high is None else [Condition.between("age", low, high)]

@@ -3,7 +3,7 @@
 from mulin.core.places.models.facilities import Facility, FormerHours, Need, StepFree
 from mulin.core.places.models.grids import Grid, GridPlace
 from mulin.core.places.models.tree import LEVEL, Estate, Kind, Place
-from mulin.core.places.models.walking import EditKind, MapVersion, Survey, WayEdit
+from mulin.core.places.models.walking_network import EditKind, MapVersion, Survey, WayEdit
 
 __all__ = [
     "LEVEL",

@@ -7,7 +7,7 @@ import uuid
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.language import is_english_active
+from mulin.core.i18n.language import is_english_active
 from mulin.core.places import address
 
 

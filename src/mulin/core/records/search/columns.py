@@ -9,7 +9,7 @@ from operator import and_, or_
 
 from django.db.models import Q
 
-from mulin.engines.text.questions import Spellings, build_number_pattern, parse_search_question
+from mulin.engines.text.query_parsing import Spellings, build_number_pattern, parse_search_question
 from mulin.engines.text.tokens import normal
 
 

@@ -18,7 +18,7 @@ from mulin.core.records.models import Findable
 from mulin.core.records.search.columns import build_regex_filter
 from mulin.core.records.search.kinds import KEYS_PER_KIND, compute_key_range_start, get_search_columns
 from mulin.core.records.terms import OVERFLOW_TERM, encode_tag_as_term
-from mulin.engines.text.questions import build_number_pattern, parse_search_question
+from mulin.engines.text.query_parsing import build_number_pattern, parse_search_question
 from mulin.engines.text.tokens import Query, build_query_from_spellings, query
 
 ROWS = Findable._meta.db_table  # noqa: SLF001 - Django's documented options

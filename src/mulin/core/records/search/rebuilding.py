@@ -13,7 +13,8 @@ from django.db.utils import DEFAULT_DB_ALIAS
 from mulin.core.records import checks
 from mulin.core.records.checks import Finding
 from mulin.core.records.models import Findable
-from mulin.core.records.search import installing
+from mulin.core.records.search import index_schema
+from mulin.core.records.search.indexing import build_index_row, index_search_texts, iter_batches
 from mulin.core.records.search.kinds import (
     KEYS_PER_KIND,
     SearchKind,
@@ -21,7 +22,6 @@ from mulin.core.records.search.kinds import (
     compute_key_range_start,
     list_search_kinds,
 )
-from mulin.core.records.search.writing import build_index_row, index_search_texts, iter_batches
 
 EMPTY = "DELETE FROM records_findable"
 STALE = (
@@ -53,11 +53,11 @@ def rebuild_search_index(*, using: str = DEFAULT_DB_ALIAS, progress: Progress = 
 
 def _clear_search_index(using: str) -> None:
     if connections[using].vendor == "sqlite":  # without its triggers, which would go row by row
-        installing.drop_search_index(using)
+        index_schema.drop_search_index(using)
     with connections[using].cursor() as cursor:
         cursor.execute(EMPTY)
     if connections[using].vendor == "sqlite":
-        installing.install_search_index(using)
+        index_schema.install_search_index(using)
 
 
 def verify_search_kind(kind: SearchKind) -> Iterator[int | Finding]:
@@ -100,9 +100,9 @@ def _list_stale_index_keys(kind: str, texts: list[SearchText]) -> list[int]:
 
 def _verify_search_index() -> Iterator[int | Finding]:
     """Verify that the search index exists, matches its rows, and that those match the source texts."""
-    for name in sorted(installing.list_missing_index_objects()):
+    for name in sorted(index_schema.list_missing_index_objects()):
         yield Finding(name, f"数据库里少了检索用的 {name}：运行 mulin migrate 可以装回")
-    if not installing.list_missing_index_objects():
+    if not index_schema.list_missing_index_objects():
         yield from _verify_fts_integrity()
     for kind in list_search_kinds():
         yield from verify_search_kind(kind)
@@ -122,14 +122,14 @@ def _verify_fts_integrity() -> Iterator[Finding]:
         return
     try:
         with transaction.atomic(), connection.cursor() as cursor:
-            cursor.execute(installing.CHECK)
+            cursor.execute(index_schema.CHECK)
     except DatabaseError:
         yield Finding("检索", "检索表和它的行对不上：运行 mulin reindex 可以重建")
 
 
 def restore_index_after_migrate(using: str = DEFAULT_DB_ALIAS, **_: Any) -> None:
     """Reinstall the search index, and fill it for each kind that has objects but no index rows yet."""
-    installing.install_search_index(using)
+    index_schema.install_search_index(using)
     if using != DEFAULT_DB_ALIAS or not _is_fully_migrated():
         return
     for kind in list_search_kinds():

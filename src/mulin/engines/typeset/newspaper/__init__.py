@@ -9,11 +9,11 @@ from mulin.engines.typeset.newspaper.copyfit import LineBlock, break_into_lines,
 from mulin.engines.typeset.newspaper.fit import fit_stories_to_pages
 from mulin.engines.typeset.newspaper.grid import A3, Grid
 from mulin.engines.typeset.newspaper.layout import DroppedStory, Frame, Layout
-from mulin.engines.typeset.newspaper.setting import render_issue_pdf, render_issue_pngs
-from mulin.engines.typeset.newspaper.spread import fit_to_fewest_pages
+from mulin.engines.typeset.newspaper.page_count import fit_to_fewest_pages
+from mulin.engines.typeset.newspaper.photo_removal import remove_photo_from_pdf, render_pdf_page_png
+from mulin.engines.typeset.newspaper.rendering import render_issue_pdf, render_issue_pngs
 from mulin.engines.typeset.newspaper.story import Filler, Newspaper, Photo, Story
 from mulin.engines.typeset.newspaper.table import Table
-from mulin.engines.typeset.newspaper.without import remove_photo_from_pdf, render_pdf_page_png
 
 __all__ = [
     "A3",

@@ -18,7 +18,7 @@ from mulin.engines.typeset.newspaper.copyfit import (
     flow_into_columns,
 )
 from mulin.engines.typeset.newspaper.grid import COLUMNS, Grid
-from mulin.engines.typeset.newspaper.heads import SMALL, Headline, HeadlineBreakCosts, lay_out_headline
+from mulin.engines.typeset.newspaper.headlines import SMALL, Headline, HeadlineBreakCosts, lay_out_headline
 from mulin.engines.typeset.newspaper.story import Story
 from mulin.engines.typeset.newspaper.table import Table, WrappedTable, wrap_table
 

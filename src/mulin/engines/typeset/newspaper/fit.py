@@ -6,19 +6,19 @@ import random
 from collections.abc import Mapping, Sequence
 from typing import Final
 
+from mulin.engines.typeset.document import BadSheet
 from mulin.engines.typeset.fonts import FontBook
 from mulin.engines.typeset.glyphs import TextSanitizer
-from mulin.engines.typeset.newspaper import measured
+from mulin.engines.typeset.newspaper import measuring
 from mulin.engines.typeset.newspaper.cells import FILLER_ROW_RANGE, GAP, CellLayouts, StoryPart
 from mulin.engines.typeset.newspaper.copyfit import LineBlock
 from mulin.engines.typeset.newspaper.frames import FOLIO_ROWS, MASTHEAD_ROWS, build_page_frames, find_empty_strip
 from mulin.engines.typeset.newspaper.grid import A3, COLUMNS, Grid
-from mulin.engines.typeset.newspaper.heads import HeadlineBreakCosts
+from mulin.engines.typeset.newspaper.headlines import HeadlineBreakCosts
 from mulin.engines.typeset.newspaper.layout import Box, DroppedStory, Frame, Layout
 from mulin.engines.typeset.newspaper.pages import PageSolver
 from mulin.engines.typeset.newspaper.search import MOST_ON_A_PAGE, PageAssignmentSearch
 from mulin.engines.typeset.newspaper.story import Filler, Story
-from mulin.engines.typeset.piece import BadSheet
 
 MOST_PAGES: Final = 16
 MOST_PIECES: Final = 200
@@ -69,14 +69,14 @@ def fit_stories_to_pages(
     pins = pins or {}
     _validate_issue_input(items, pages, pins)
     book = book or FontBook.of_machine()
-    ink = TextSanitizer(book, measured.ANY_LENGTH)
-    stories = [measured.sanitize_story(story, ink) for story in items]
-    small = tuple(measured.sanitize_filler(filler, ink) for filler in fillers)
-    plain, bold = measured.measure_char_widths(
-        book, [text for story in stories for text in measured.list_story_texts(story)]
+    ink = TextSanitizer(book, measuring.ANY_LENGTH)
+    stories = [measuring.sanitize_story(story, ink) for story in items]
+    small = tuple(measuring.sanitize_filler(filler, ink) for filler in fillers)
+    plain, bold = measuring.measure_char_widths(
+        book, [text for story in stories for text in measuring.list_story_texts(story)]
     )
     seams = HeadlineBreakCosts([block.text for story in stories for block in story.text])
-    broken = [(story, measured.break_story_into_lines(story, grid.measure, plain, bold)) for story in stories]
+    broken = [(story, measuring.break_story_into_lines(story, grid.measure, plain, bold)) for story in stories]
     rows = [grid.rows - (FOLIO_ROWS if page else MASTHEAD_ROWS) for page in range(pages)]
     dropped: list[DroppedStory] = []
     while True:
@@ -126,7 +126,7 @@ def _split_and_pin_stories(
     refused: list[DroppedStory] = []
     for story, runs in broken:
         first = pins.get(story.key, 1) - 1
-        found = measured.split_long_story(story, runs, grid, first, pages)
+        found = measuring.split_long_story(story, runs, grid, first, pages)
         if isinstance(found, DroppedStory):
             refused.append(found)
             continue

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from mulin.engines.typeset.newspaper.copyfit import PlacedBlock
 from mulin.engines.typeset.newspaper.grid import Grid
-from mulin.engines.typeset.newspaper.heads import Headline
+from mulin.engines.typeset.newspaper.headlines import Headline
 from mulin.engines.typeset.newspaper.story import Filler, Story
 from mulin.engines.typeset.newspaper.table import WrappedTable
 

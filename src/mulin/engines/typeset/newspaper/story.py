@@ -13,10 +13,10 @@ from typing import Final
 
 from PIL import Image, ImageOps, UnidentifiedImageError
 
-from mulin.engines.typeset import piece
+from mulin.engines.typeset import document
+from mulin.engines.typeset.document import BadSheet
 from mulin.engines.typeset.large_print import Heading, Paragraph
 from mulin.engines.typeset.newspaper.table import Table
-from mulin.engines.typeset.piece import BadSheet
 
 LONGEST: Final = 30_000
 MOST_PIXELS: Final = {"JPEG": 120_000_000}  # a JPEG is read at the size that is needed
@@ -36,9 +36,9 @@ class Photo:
     focus: tuple[int, int] = (50, 40)
 
     def __post_init__(self) -> None:
-        piece.validate_text("照片的内容", self.alt, 300)
-        piece.validate_text("照片的说明", self.caption, 120)
-        piece.validate_text("摄影", self.credit, 40, needed=False)
+        document.validate_text("照片的内容", self.alt, 300)
+        document.validate_text("照片的说明", self.caption, 120)
+        document.validate_text("摄影", self.credit, 40, needed=False)
         if not all(0 <= share <= 100 for share in self.focus):
             raise BadSheet("照片的重点", "要在 0 到 100 之间")
         self.size()
@@ -125,21 +125,21 @@ class Story:
     number: str = ""
 
     def __post_init__(self) -> None:
-        piece.validate_text("标题", self.title, 120)
-        piece.validate_text("副题", self.deck, 120, needed=False)
-        piece.validate_text("作者", self.byline, 60, needed=False)
-        piece.validate_text("栏目", self.section, 12, needed=False)
-        piece.validate_code("编号", self.number, needed=False)
+        document.validate_text("标题", self.title, 120)
+        document.validate_text("副题", self.deck, 120, needed=False)
+        document.validate_text("作者", self.byline, 60, needed=False)
+        document.validate_text("栏目", self.section, 12, needed=False)
+        document.validate_code("编号", self.number, needed=False)
         if self.link:
-            piece.validate_link(self.link)
+            document.validate_link(self.link)
         if self.photo and self.table:
             raise BadSheet("照片", "一篇里照片和表只能有一样")
         if not 1 <= self.priority <= 10:
             raise BadSheet("分量", "要在 1 到 10 之间")
-        if not any(isinstance(block, Paragraph) and not piece.is_blank(block.text) for block in self.text):
+        if not any(isinstance(block, Paragraph) and not document.is_blank(block.text) for block in self.text):
             raise BadSheet("正文", "不能空着")
         for block in self.text:
-            piece.validate_text("正文", block.text, LONGEST, needed=False)
+            document.validate_text("正文", block.text, LONGEST, needed=False)
 
 
 @dataclass(frozen=True)
@@ -150,8 +150,8 @@ class Filler:
     text: str
 
     def __post_init__(self) -> None:
-        piece.validate_text("补白的标题", self.title, 12)
-        piece.validate_text("补白", self.text, 60)
+        document.validate_text("补白的标题", self.title, 12)
+        document.validate_text("补白", self.text, 60)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -192,13 +192,13 @@ class Newspaper:
     numbered: bool = True
 
     def __post_init__(self) -> None:
-        piece.validate_text("报名", self.name, 12)
-        piece.validate_text("主办", self.publisher, 26)
-        piece.validate_text("报头的话", self.motto, 26, needed=False)
-        piece.validate_text("核对", self.proof, 90, needed=False)
-        piece.validate_text("许可", self.licence, 60, needed=False)
-        piece.validate_text("版本记录", self.imprint, 200, needed=False)
-        piece.validate_phone(self.phone)
+        document.validate_text("报名", self.name, 12)
+        document.validate_text("主办", self.publisher, 26)
+        document.validate_text("报头的话", self.motto, 26, needed=False)
+        document.validate_text("核对", self.proof, 90, needed=False)
+        document.validate_text("许可", self.licence, 60, needed=False)
+        document.validate_text("版本记录", self.imprint, 200, needed=False)
+        document.validate_phone(self.phone)
         if self.link:
-            piece.validate_link(self.link)
-        piece.validate_pattern("颜色", self.colour, COLOUR, "要像 #a3201d 这样写")
+            document.validate_link(self.link)
+        document.validate_pattern("颜色", self.colour, COLOUR, "要像 #a3201d 这样写")

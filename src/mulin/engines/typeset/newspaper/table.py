@@ -7,10 +7,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final, Literal
 
-from mulin.engines.typeset import piece
+from mulin.engines.typeset import document
+from mulin.engines.typeset.document import BadSheet, flatten_text
 from mulin.engines.typeset.list_sheet import Column, check_table
 from mulin.engines.typeset.newspaper.copyfit import CharWidths, break_into_lines
-from mulin.engines.typeset.piece import BadSheet, flatten_text
 
 Tone = Literal["good", "late", ""]
 
@@ -39,7 +39,7 @@ class Table:
         if self.tones and len(self.tones) != len(self.rows):
             raise BadSheet("表", "每一行要有一种颜色")
         for tone in self.tones:
-            piece.validate_choice("行的颜色", tone, ("good", "late", ""))
+            document.validate_choice("行的颜色", tone, ("good", "late", ""))
 
 
 @dataclass(frozen=True)

@@ -1,9 +1,9 @@
-// The record button of core/recording_field.py. Where the browser cannot record, the file input stays.
+// The record button of core/forms/recording_field.py. Where the browser cannot record, the file input stays.
 // A page that sends its form itself uses box.recorder: get(), set(blob), and the event "recorded".
 "use strict";
 (() => {
   const PATIENCE = 15000; // some Android browsers never answer the request for the microphone
-  const QUIET = 100 / 32768; // as in core/records/sound.py
+  const QUIET = 100 / 32768; // as in core/records/audio.py
   const TYPES = ["audio/webm;codecs=opus", "audio/mp4", "audio/ogg;codecs=opus"];
   const able = Boolean(window.MediaRecorder && navigator.mediaDevices && navigator.mediaDevices.getUserMedia);
   const release = (stream) => stream.getTracks().forEach((track) => track.stop());

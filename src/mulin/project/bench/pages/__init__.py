@@ -56,7 +56,7 @@ def bench_all_pages(size: TownSize, *, rounds: int, times: int) -> Iterator[Figu
     """Measure every listed page of the town that is in the database."""
     from mulin.apps.voice.models import Matter  # noqa: PLC0415
     from mulin.core.people.models import Person  # noqa: PLC0415
-    from mulin.project.bench.pages import bare, elections, measuring, routes  # noqa: PLC0415
+    from mulin.project.bench.pages import baseline_views, elections, measuring, routes  # noqa: PLC0415
 
     yield Figure("town.residents", Person.objects.count(), note="" if size == FULL else "a small town, for a look")
     yield Figure("town.matters", Matter.objects.count())
@@ -65,7 +65,7 @@ def bench_all_pages(size: TownSize, *, rounds: int, times: int) -> Iterator[Figu
         yield from measuring.page(route, yardstick=named["matter_list"], rounds=rounds, times=times)
     yield from elections.bench_ballot_saving()
     yield _bench_monthly_indicators()
-    bare.delete_bare_voices()
+    baseline_views.delete_bare_voices()
     yield Figure("memory.peak_mb", round(get_peak_memory_mb(), 1), "MB", note=f"load {measuring.load()}")
 
 
@@ -73,11 +73,11 @@ def _bench_monthly_indicators() -> Figure:
     """Time computing all of last month's figures for the four distance indicators."""
     from django.utils import timezone  # noqa: PLC0415
 
-    from mulin.core import measuring  # noqa: PLC0415
-    from mulin.core.records.definitions import shift_month  # noqa: PLC0415
+    from mulin.core.indicators import compute  # noqa: PLC0415
+    from mulin.core.records.indicator_definitions import shift_month  # noqa: PLC0415
 
     began = time.process_time()
-    rows = measuring.compute_monthly_indicators(shift_month(timezone.localdate(), -1), "BG/")
+    rows = compute.compute_monthly_indicators(shift_month(timezone.localdate(), -1), "BG/")
     return Figure(
         "distances.month_cpu_s", round(time.process_time() - began, 2), "s", target=30, note=f"{len(rows)} sums"
     )

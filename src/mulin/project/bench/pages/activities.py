@@ -12,7 +12,7 @@ from django.db import transaction
 from django.http import HttpRequest, HttpResponse
 from django.utils import timezone
 
-from mulin.apps.culture.actions import planning, rolls, signing
+from mulin.apps.culture.actions import attendance, planning, sign_ups
 from mulin.apps.culture.actions.planning import ActivityDescription, OccasionPlan
 from mulin.apps.culture.models import Activity, Occasion
 from mulin.apps.culture.queries.activities import build_occasions_filter
@@ -87,12 +87,12 @@ def bench_attendance_roll(rounds: int) -> Iterator[Figure]:
     with transaction.atomic():
         row = _announce_activity("course", "四十个人的课", home, days, 2, leader=teacher)
         how: dict[str, Any] = {"number": row.number, **acting}
-        signing.sign_up_parties(parties=[[one] for one in people[2:]], **how)
+        sign_ups.sign_up_parties(parties=[[one] for one in people[2:]], **how)
         for order in range(1, rounds + 1):
-            signing.sign_up_helpers(order=order, people=people[:2], **how)
+            sign_ups.sign_up_helpers(order=order, people=people[:2], **how)
     for order, day in enumerate(days, 1):
         cpu, wall = time.process_time(), time.perf_counter()
-        rolls.record_attendance(order=order, came=people, signed=True, **how | {"now": day + TWO_HOURS})
+        attendance.record_attendance(order=order, came=people, signed=True, **how | {"now": day + TWO_HOURS})
         spent.append(time.process_time() - cpu)
         waited.append(time.perf_counter() - wall)
     note = f"wall {statistics.median(waited) * 1e3:.0f} ms"

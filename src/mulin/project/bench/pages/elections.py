@@ -15,7 +15,7 @@ from django.db.models import Count
 from django.http import HttpRequest, HttpResponse
 from django.utils import timezone
 
-from mulin.apps.election.actions import boxes, candidates, counting, opening
+from mulin.apps.election.actions import ballot_boxes, candidates, counting, scheduling
 from mulin.apps.election.models import Election, Seat, Sheet, Voter
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.models import Group
@@ -38,7 +38,7 @@ def create_election_in_count(community: str, voters: int) -> Election:
     group, now = Group.objects.get(key=f"{community}:committee"), timezone.now()
     if there := Election.objects.filter(group=group).first():
         return there
-    row = opening.open_election(
+    row = scheduling.open_election(
         group=group, code="residents", starts_at=now, room="礼堂", deputies=1, members=5, by=SYSTEM, now=now
     )
     how: dict[str, Any] = {"number": row.thread.number, "by": SYSTEM, "now": now}
@@ -47,17 +47,17 @@ def create_election_in_count(community: str, voters: int) -> Election:
     Voter.objects.bulk_create(
         lines + [Voter(election=row, name=f"选民{n}", ground="hukou") for n in range(voters - len(lines))]
     )
-    opening.post_election_notices(kind="list", on=timezone.localdate() - timedelta(days=20), where="公告栏", **how)
+    scheduling.post_election_notices(kind="list", on=timezone.localdate() - timedelta(days=20), where="公告栏", **how)
     for post, names, _seats in POSTS:
         for n in range(names):
             candidates.nominate_candidate(
                 who=f"{post}{n}", posts=[post], woman=bool(n % 2), proposer="party", checker="选举委员会", **how
             )
-    boxes.add_ballot_box(name="礼堂", mobile=False, **how)
-    boxes.record_ballots_printed(printed=voters, **how)
-    boxes.record_box_custody(box=1, seal="1", keepers="看守甲、看守乙", **how)
-    boxes.record_box_opened(seal="1", issued=voters, spoiled=0, left=0, returned=voters, **how)
-    boxes.begin_ballot_count(mixed=True, **how)
+    ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **how)
+    ballot_boxes.record_ballots_printed(printed=voters, **how)
+    ballot_boxes.record_box_custody(box=1, seal="1", keepers="看守甲、看守乙", **how)
+    ballot_boxes.record_box_opened(seal="1", issued=voters, spoiled=0, left=0, returned=voters, **how)
+    ballot_boxes.begin_ballot_count(mixed=True, **how)
     counting.create_counting_table(
         caller="唱票", first="计票甲", second="计票乙", scrutineer="监票", declared=True, **how
     )

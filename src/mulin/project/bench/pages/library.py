@@ -11,17 +11,17 @@ from urllib.parse import quote
 
 from django.utils import timezone
 
-from mulin.apps.sharing.actions import setup, waiting
+from mulin.apps.sharing.actions import stations, waiting_list
 from mulin.apps.sharing.models import Copy, Loan, Station
 from mulin.core.access.actions import issue_neighbour_card, sign_in_by_card
-from mulin.core.csv_export import build_xlsx
+from mulin.core.exports.spreadsheets import build_xlsx
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import appoint_to_office, create_group
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility, Place
 from mulin.project.bench import Figure, Missing
 from mulin.project.bench.pages import measuring, town
-from mulin.project.bench.pages.visits import Browser, build_signed_in_browser
+from mulin.project.bench.pages.simulated_browsers import Browser, build_signed_in_browser
 from mulin.project.imports import history
 from mulin.project.imports.lists import IMPORT_TYPES, import_list
 from mulin.project.spreadsheet import read_spreadsheet
@@ -57,7 +57,7 @@ def _create_library_station(residents: int) -> Station:
         by=SYSTEM,
         now=now,
     )
-    return setup.open_lending_station(facility=room, group=group, by=SYSTEM, now=now)
+    return stations.open_lending_station(facility=room, group=group, by=SYSTEM, now=now)
 
 
 def _bench_book_import(books: int) -> Iterator[Figure]:
@@ -97,7 +97,7 @@ def _create_loan_history(station: Station) -> None:
     then, people = timezone.now() - timedelta(days=9), list(Person.objects.order_by("-pk")[:1000])
     rows = []
     for turn, copy in enumerate(Copy.objects.select_related("item").order_by("-pk")):
-        loan = waiting.build_loan_request(copy.item, people[turn % len(people)], station, then)
+        loan = waiting_list.build_loan_request(copy.item, people[turn % len(people)], station, then)
         loan.copy, loan.out_at = copy, then
         loan.state, loan.closed_at = (Loan.State.BACK, then) if turn % 20 else (Loan.State.OUT, None)
         rows.append(loan)

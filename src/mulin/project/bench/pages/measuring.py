@@ -13,7 +13,7 @@ from django.core.cache import cache
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
-from mulin.apps.voice.queries import counted
+from mulin.apps.voice.queries import cached_counts
 from mulin.core.records import fragment_cache
 from mulin.project.bench import Figure
 from mulin.project.bench.pages.routes import BenchmarkedPage
@@ -54,12 +54,12 @@ def capture_sql_queries(act: Callable[[], bytes]) -> list[str]:
 def disable_page_caches() -> Iterator[None]:
     """Turn off fragment and count caching, so that pages cost what they do right after a write."""
     cache.clear()
-    before = fragment_cache.SECONDS, counted.SECONDS, counted.SETTLED_SECONDS
-    fragment_cache.SECONDS = counted.SECONDS = counted.SETTLED_SECONDS = 0
+    before = fragment_cache.SECONDS, cached_counts.SECONDS, cached_counts.SETTLED_SECONDS
+    fragment_cache.SECONDS = cached_counts.SECONDS = cached_counts.SETTLED_SECONDS = 0
     try:
         yield
     finally:
-        fragment_cache.SECONDS, counted.SECONDS, counted.SETTLED_SECONDS = before
+        fragment_cache.SECONDS, cached_counts.SECONDS, cached_counts.SETTLED_SECONDS = before
 
 
 def bench_page(route: BenchmarkedPage, *, yardstick: BenchmarkedPage, rounds: int, times: int) -> Iterator[Figure]:

@@ -19,8 +19,8 @@ from mulin.core.access.models import Login
 from mulin.core.meetings.models import Meeting
 from mulin.core.places.models import Place
 from mulin.core.records.days import to_local_date
-from mulin.project.bench.pages import activities, bare, elections
-from mulin.project.bench.pages.visits import Browser, build_receipt_browser, build_signed_in_browser
+from mulin.project.bench.pages import activities, baseline_views, elections
+from mulin.project.bench.pages.simulated_browsers import Browser, build_receipt_browser, build_signed_in_browser
 
 WORKER, UNIT, OFFICE = "gh-worker", "gh-property", "office-1"
 ORDINARY, COMBINED = 4, 10  # Today, search and the overview combine what many apps hold
@@ -69,48 +69,52 @@ def list_benchmarked_pages(now_day: str) -> list[BenchmarkedPage]:
     )[0]
     last = min(500, max(2, Matter.objects.count() // 20))
     found = [
-        _build_page_route("home", resident, reverse("home"), bare.list_five_due_matters),
-        _build_page_route("matter_list", resident, reverse("voice:matters"), bare.list_bare_matters),
+        _build_page_route("home", resident, reverse("home"), baseline_views.list_five_due_matters),
+        _build_page_route("matter_list", resident, reverse("voice:matters"), baseline_views.list_bare_matters),
         _build_rotating_matter_route("matter_detail", worker, "voice:matter_desk", numbers),
         _build_rotating_matter_route("thread_public", resident, "voice:thread", numbers),
-        _build_page_route("desk", worker, reverse("desk"), bare.build_bare_desk_view(gh.path), COMBINED),
+        _build_page_route("desk", worker, reverse("desk"), baseline_views.build_bare_desk_view(gh.path), COMBINED),
         _build_intake_route(worker, gh, now_day),
-        _build_page_route("register", resident, reverse("register"), bare.list_bare_register_entries),
-        _build_page_route("office", office, reverse("reports:office"), bare.list_returned_matters, COMBINED),
+        _build_page_route("register", resident, reverse("register"), baseline_views.list_bare_register_entries),
+        _build_page_route("office", office, reverse("reports:office"), baseline_views.list_returned_matters, COMBINED),
         _build_page_route(
             "search",
             worker,
             f"{reverse('search')}?q={quote('楼道')}",
-            bare.build_bare_search_view(gh.path, "楼道"),
+            baseline_views.build_bare_search_view(gh.path, "楼道"),
             COMBINED,
         ),
-        _build_page_route("unit", unit, reverse("voice:unit"), bare.build_bare_unit_view(holder)),
+        _build_page_route("unit", unit, reverse("voice:unit"), baseline_views.build_bare_unit_view(holder)),
         _build_page_route(
             "slip",
             build_receipt_browser(slip),
             reverse("voice:slip", args=[slip]),
-            bare.build_bare_matter_view(_get_matter_number(slip)),
+            baseline_views.build_bare_matter_view(_get_matter_number(slip)),
         ),
         _build_page_route(
-            "matter_list_deep", resident, f"{reverse('voice:matters')}?page={last}", bare.list_bare_matters
+            "matter_list_deep", resident, f"{reverse('voice:matters')}?page={last}", baseline_views.list_bare_matters
         ),
         _build_page_route(
             "matter_list_filter",
             resident,
             f"{reverse('voice:matters')}?state=running&place={gh.path}",
-            bare.list_bare_matters,
+            baseline_views.list_bare_matters,
         ),
-        _build_page_route("community", Browser(), reverse("community", args=[gh.code]), bare.list_five_due_matters),
-        _build_page_route("calendar", Browser(), reverse("calendar"), bare.list_five_due_matters),
-        _build_page_route("distances", Browser(), reverse("distances"), bare.show_bare_indicators),
         _build_page_route(
-            "register_deep", resident, f"{reverse('register')}?page=500", bare.list_bare_register_entries
+            "community", Browser(), reverse("community", args=[gh.code]), baseline_views.list_five_due_matters
+        ),
+        _build_page_route("calendar", Browser(), reverse("calendar"), baseline_views.list_five_due_matters),
+        _build_page_route("distances", Browser(), reverse("distances"), baseline_views.show_bare_indicators),
+        _build_page_route(
+            "register_deep", resident, f"{reverse('register')}?page=500", baseline_views.list_bare_register_entries
         ),
     ]
     if meeting is not None:
         number = meeting.thread.number
         path = reverse("deliberation:meeting", args=[number])
-        found.append(_build_page_route("meeting_detail", resident, path, bare.build_bare_meeting_view(number)))
+        found.append(
+            _build_page_route("meeting_detail", resident, path, baseline_views.build_bare_meeting_view(number))
+        )
     return found + _list_election_pages(office, resident) + _list_activity_pages(resident)
 
 
@@ -161,18 +165,18 @@ def _get_matter_number(voice: str) -> str:
 
 
 def _build_page_route(
-    name: str, browser: Browser, path: str, view: bare.View, most_ratio: int = ORDINARY
+    name: str, browser: Browser, path: str, view: baseline_views.View, most_ratio: int = ORDINARY
 ) -> BenchmarkedPage:
     return BenchmarkedPage(
-        name, lambda: browser.send_request(path), lambda: bare.call_bare_view(view, path), most_ratio
+        name, lambda: browser.send_request(path), lambda: baseline_views.call_bare_view(view, path), most_ratio
     )
 
 
 def _build_rotating_matter_route(name: str, browser: Browser, url: str, numbers: list[str]) -> BenchmarkedPage:
     ours = _cycle_paths([reverse(url, args=[number]) for number in numbers])
-    views = cycle([bare.build_bare_matter_view(number) for number in numbers])
+    views = cycle([baseline_views.build_bare_matter_view(number) for number in numbers])
     return BenchmarkedPage(
-        name, lambda: browser.send_request(next(ours)), lambda: bare.call_bare_view(next(views), "/")
+        name, lambda: browser.send_request(next(ours)), lambda: baseline_views.call_bare_view(next(views), "/")
     )
 
 
@@ -196,7 +200,7 @@ def _build_intake_route(browser: Browser, gh: Place, day: str) -> BenchmarkedPag
     return BenchmarkedPage(
         "intake_post",
         lambda: browser.send_request(path, line()),
-        lambda: bare.call_bare_view(bare.build_bare_intake_view(gh), path, line()),
+        lambda: baseline_views.call_bare_view(baseline_views.build_bare_intake_view(gh), path, line()),
         most_ratio=None,
     )
 

@@ -72,13 +72,13 @@ def print_progress(text: str) -> None:
 def seed_benchmark_town(size: TownSize, today: date) -> list[str]:
     """Seed the benchmark town into an empty, migrated database and return the findings of `mulin verify`."""
     from mulin.core.records import checks  # noqa: PLC0415
-    from mulin.project.bench.pages import twins  # noqa: PLC0415
+    from mulin.project.bench.pages import thread_clones  # noqa: PLC0415
     from mulin.project.demo import build  # noqa: PLC0415
 
     build.seed_database(
         build.DemoOptions(today, seed=SEED, residents=size.residents), progress=lambda what, _part: print_progress(what)
     )
-    for done in twins.clone_up_to_size(size.matters, others=size.matters // 6, seed=SEED):
+    for done in thread_clones.clone_up_to_size(size.matters, others=size.matters // 6, seed=SEED):
         print_progress(f"{done} 件")
     update_planner_statistics()
     return [f"{finding.where}: {finding.what}" for finding in checks.run_integrity_checks()]

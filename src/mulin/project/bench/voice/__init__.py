@@ -55,7 +55,7 @@ def bench_growing_town(sizes: tuple[int, ...], options: Options) -> Iterator[Fig
     from mulin.apps.voice.models import Voice  # noqa: PLC0415
     from mulin.core.records import checks  # noqa: PLC0415
     from mulin.core.records.days import to_local_date  # noqa: PLC0415
-    from mulin.project.bench.voice.crowd import VoiceGenerator  # noqa: PLC0415
+    from mulin.project.bench.voice.bulk_voices import VoiceGenerator  # noqa: PLC0415
     from mulin.project.demo import build, year  # noqa: PLC0415
 
     build.migrate_database()
@@ -98,17 +98,17 @@ def bench_growing_town(sizes: tuple[int, ...], options: Options) -> Iterator[Fig
 def bench_voices_at_size(size: int, options: Options) -> Iterator[Figure]:
     """Measure search, intake, lists, suggestions and topic grouping at the town's current size."""
     from mulin.apps.voice.models import Voice  # noqa: PLC0415
-    from mulin.project.bench.voice import questions, working  # noqa: PLC0415
+    from mulin.project.bench.voice import counter_work, search_queries  # noqa: PLC0415
 
     at, each = format_size_label(size), 10 if options.quick else 40
     texts = dict(Voice.objects.values_list("pk", "words__text"))
-    asked = questions.generate_search_queries(list(texts.values()), each)
-    yield from questions.bench_search_speed(asked, at, SEARCH_MS[options.database])
-    yield from questions.bench_search_accuracy(asked[:: 2 if size <= MILLION // 10 else 20], texts, at)
-    yield working.bench_voice_intake(at, 60 if options.quick else 300)
-    yield working.bench_list_pages(at, 3 if options.quick else 10)
-    yield from working.bench_similar_voices(at, each)
+    asked = search_queries.generate_search_queries(list(texts.values()), each)
+    yield from search_queries.bench_search_speed(asked, at, SEARCH_MS[options.database])
+    yield from search_queries.bench_search_accuracy(asked[:: 2 if size <= MILLION // 10 else 20], texts, at)
+    yield counter_work.bench_voice_intake(at, 60 if options.quick else 300)
+    yield counter_work.bench_list_pages(at, 3 if options.quick else 10)
+    yield from counter_work.bench_similar_voices(at, each)
     began = time.process_time()
-    groups = working.count_voice_topics()
+    groups = counter_work.count_voice_topics()
     spent = time.process_time() - began
     yield Figure(f"topics_refresh.cpu_s@{at}", round(spent, 2), "s", note=f"{groups} topics")

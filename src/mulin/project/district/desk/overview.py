@@ -13,18 +13,18 @@ from django.utils import dateformat, timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import pgettext, pgettext_lazy
 
-from mulin.apps.reports.desk.office import PAGE_SPAN, SPANS
+from mulin.apps.reports.desk.overview import PAGE_SPAN, SPANS
 from mulin.apps.reports.overview_panels import TREND, format_rate
 from mulin.apps.reports.queries.overview import TREND_MONTHS, Period
 from mulin.apps.voice.queries.rates import get_minimum_sample_on
 from mulin.core import gate
-from mulin.core.charts import render_sparkline, render_trend_chart
-from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.exports.list_download import build_spreadsheet_response
 from mulin.core.records.days import to_local_date
-from mulin.core.records.definitions import DISTANCES
+from mulin.core.records.indicator_definitions import DISTANCES
 from mulin.core.records.rates import Rate
-from mulin.core.saving import build_spreadsheet_response
+from mulin.core.web.charts import render_sparkline, render_trend_chart
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Cell
 from mulin.project.district.desk.cells import UNKNOWN, build_indicator_cell, build_nightly_job_cell
 from mulin.project.district.models import Alarm, Street

@@ -14,9 +14,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, pgettext_lazy
 
 from mulin.core import gate
-from mulin.core.access.naming import get_public_actor_names
-from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, declare_page_access
+from mulin.core.access.actor_names import get_public_actor_names
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Cell, Column, Export, Link, Listing, Record, serve_list, serve_record
 from mulin.project.district import actions, forms
 from mulin.project.district.desk.cells import build_connection_cell, build_nightly_job_cell

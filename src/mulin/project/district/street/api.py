@@ -9,21 +9,21 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.press.queries import methods
+from mulin.apps.press.queries import working_methods
 from mulin.apps.reports.queries.overview import TREND_MONTHS, Period
-from mulin.apps.voice.queries.facts import format_local_timestamp
+from mulin.apps.voice.queries.public_data import format_local_timestamp
 from mulin.apps.voice.rules import month as months
 from mulin.core.access.models import ApiKey
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Day, Entry
 from mulin.core.refusals import Refusal
-from mulin.portal.api.declaring import ApiResult, BadQuestion, Parameter, api_endpoint
-from mulin.project.district import shapes
+from mulin.portal.api.endpoints import ApiResult, BadQuestion, Parameter, api_endpoint
+from mulin.project.district import api_schemas
 from mulin.project.district.entry_text import get_top_place
 from mulin.project.district.models import Offer
 from mulin.project.district.street import counting, offers
 from mulin.project.district.validation import InvalidAnswerError, conform_to_schema
-from mulin.project.upkeep.facts import collect_system_status
+from mulin.project.upkeep.system_status import collect_system_status
 
 MAX_CARDS = 200
 district_endpoint = partial(api_endpoint, scope=ApiKey.Scope.DISTRICT)
@@ -39,10 +39,10 @@ def _find_entry_hash(seq: int) -> str | None:
 
 
 @district_endpoint(
-    f"{shapes.ROOT}/status",
+    f"{api_schemas.ROOT}/status",
     name="district_status",
     summary=gettext_lazy("是哪个街道、什么版本，最近的备份和核对。"),
-    schema=shapes.STATUS,
+    schema=api_schemas.STATUS,
 )
 def serve_street_status(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
     """Return the sub-district's identity, version and last backup, restore drill and verification."""
@@ -50,7 +50,7 @@ def serve_street_status(given: Mapping[str, Any], now: datetime) -> ApiResult:  
     backup, drill, verified = facts.backup, facts.drill, facts.verified
     return ApiResult(
         {
-            "format": shapes.FORMAT,
+            "format": api_schemas.FORMAT,
             "made_at": format_local_timestamp(now),
             # A first entry always exists here, because issuing the API key wrote one.
             "identity": Entry.objects.order_by("seq").values_list("hash", flat=True).first(),
@@ -66,11 +66,13 @@ def serve_street_status(given: Mapping[str, Any], now: datetime) -> ApiResult:  
 
 
 @district_endpoint(
-    f"{shapes.ROOT}/history",
+    f"{api_schemas.ROOT}/history",
     name="district_history",
     summary=gettext_lazy("每一天的校验码，和台账的最后一条。"),
-    schema=shapes.HISTORY,
-    parameters=(Parameter("entry", "An entry whose hash is wanted as `entry_hash`.", {**shapes.COUNT, "default": 0}),),
+    schema=api_schemas.HISTORY,
+    parameters=(
+        Parameter("entry", "An entry whose hash is wanted as `entry_hash`.", {**api_schemas.COUNT, "default": 0}),
+    ),
 )
 def serve_register_history(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
     """Return the register's head and every daily check code (about 16 KB a year), since any may have changed."""
@@ -82,12 +84,12 @@ def serve_register_history(given: Mapping[str, Any], now: datetime) -> ApiResult
 
 
 @district_endpoint(
-    f"{shapes.ROOT}/figures",
+    f"{api_schemas.ROOT}/figures",
     name="district_figures",
     summary=gettext_lazy("按月、按类别的件数，含不公开的事项，不含任何内容。"),
-    schema=shapes.FIGURES,
+    schema=api_schemas.FIGURES,
     parameters=(
-        Parameter("last", "The last month; by default the running one.", shapes.MONTH),
+        Parameter("last", "The last month; by default the running one.", api_schemas.MONTH),
         Parameter(
             "months",
             "How many months, the last included.",
@@ -102,11 +104,13 @@ def serve_case_figures(given: Mapping[str, Any], now: datetime) -> ApiResult:
 
 
 @district_endpoint(
-    f"{shapes.ROOT}/distances",
+    f"{api_schemas.ROOT}/distances",
     name="district_distances",
     summary=gettext_lazy("四个距离的分子和分母；中位数另附每个数值的个数。"),
-    schema=shapes.DISTANCES,
-    parameters=(Parameter("month", "The answer is of the last kept month that is not after this one.", shapes.MONTH),),
+    schema=api_schemas.DISTANCES,
+    parameters=(
+        Parameter("month", "The answer is of the last kept month that is not after this one.", api_schemas.MONTH),
+    ),
 )
 def serve_distance_indicators(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return the "four distances" indicators of the whole sub-district, never of one community."""
@@ -118,33 +122,33 @@ def _serialize_offer(offer: Offer) -> dict[str, Any]:
 
 
 @district_endpoint(
-    f"{shapes.ROOT}/methods",
+    f"{api_schemas.ROOT}/methods",
     name="district_methods",
     summary=gettext_lazy("本街道公开的工作法，以及区里推荐的工作法办得怎样。"),
-    schema=shapes.METHODS,
+    schema=api_schemas.METHODS,
 )
 def serve_method_cards(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
     """Return the sub-district's public method card files and the state of each card offered by the district."""
-    own = methods.list_published_methods().filter(home="").order_by("-pk")[:MAX_CARDS]
+    own = working_methods.list_published_methods().filter(home="").order_by("-pk")[:MAX_CARDS]
     return ApiResult(
         {
-            "files": [methods.export_method_file(one, to_local_date(now)).decode() for one in own],
+            "files": [working_methods.export_method_file(one, to_local_date(now)).decode() for one in own],
             "offers": [_serialize_offer(one) for one in Offer.objects.defer("file").order_by("pk")],
         }
     )
 
 
 @district_endpoint(
-    f"{shapes.ROOT}/offers",
+    f"{api_schemas.ROOT}/offers",
     name="district_offers",
     summary=gettext_lazy("向街道推荐一条工作法；街道导入以后才公开。"),
-    schema=shapes.OFFER,
-    body=shapes.SENT_CARD,
+    schema=api_schemas.OFFER,
+    body=api_schemas.SENT_CARD,
 )
 def receive_method_card(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Accept a method card offered by the district; sending the same revision again changes nothing."""
     try:
-        file = conform_to_schema(given["body"], shapes.SENT_CARD)["file"]
+        file = conform_to_schema(given["body"], api_schemas.SENT_CARD)["file"]
         return ApiResult(_serialize_offer(offers.store_card_offer(file=file, now=now)))
     except InvalidAnswerError as error:
         raise BadQuestion(str(gettext_lazy("%(name)s 写得不对。") % {"name": "file"})) from error

@@ -19,12 +19,12 @@ from mulin.apps.voice.rules.matter import LIVE
 from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.rates import RateKind
 from mulin.apps.voice.rules.state import RoundResult
-from mulin.core import measuring
-from mulin.core.measured import IndicatorCell, IndicatorHistory
-from mulin.core.records import definitions
+from mulin.core.indicators import compute
+from mulin.core.indicators.queries import IndicatorCell, IndicatorHistory
+from mulin.core.records import indicator_definitions
 from mulin.core.records.days import to_local_date
-from mulin.core.records.definitions import DISTANCES, Aggregation, MonthRange, shift_month
-from mulin.project.district.shapes import CURRENT_COUNTS, MONTHLY_COUNTS
+from mulin.core.records.indicator_definitions import DISTANCES, Aggregation, MonthRange, shift_month
+from mulin.project.district.api_schemas import CURRENT_COUNTS, MONTHLY_COUNTS
 
 ALL = Q()
 CountQuery = tuple[
@@ -106,7 +106,7 @@ def _serialize_indicator_sum(cell: IndicatorCell) -> dict[str, int | None]:
     return {"good": cell.good, "n": cell.n, "silent": cell.silent, "median": cell.value}
 
 
-def _build_value_histogram(one: definitions.IndicatorDefinition, span: MonthRange) -> list[dict[str, int]]:
+def _build_value_histogram(one: indicator_definitions.IndicatorDefinition, span: MonthRange) -> list[dict[str, int]]:
     """Count how often each value occurs, because a combined median cannot be computed from separate medians."""
     amounts: Counter[int] = Counter()
     for case, times in Counter(one.count(span)).items():
@@ -117,10 +117,10 @@ def _build_value_histogram(one: definitions.IndicatorDefinition, span: MonthRang
 
 def collect_distance_indicators(wanted: date, now: datetime) -> dict[str, Any]:
     """Return the sub-district's stored "four distances" indicators for the last month not after `wanted`."""
-    month = measuring.find_latest_stored_month(min(shift_month(wanted, 1), to_local_date(now)))
+    month = compute.find_latest_stored_month(min(shift_month(wanted, 1), to_local_date(now)))
     if month is None:
         return {"month": None, "figures": []}
-    counted = [one for one in definitions.list_indicators_in_force(month) if one.heading in DISTANCES]
+    counted = [one for one in indicator_definitions.list_indicators_in_force(month) if one.heading in DISTANCES]
     book, figures = IndicatorHistory(month, counted), []
     for one in counted:
         if count := book.find_current_count(one):

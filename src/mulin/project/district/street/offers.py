@@ -7,9 +7,9 @@ from datetime import datetime
 from django.db import transaction
 from django.utils.translation import gettext as _
 
-from mulin.apps.press.actions import methods
+from mulin.apps.press.actions import working_methods
 from mulin.apps.press.models import Method
-from mulin.apps.press.rules import method_file
+from mulin.apps.press.rules import working_method_file
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
@@ -30,7 +30,7 @@ def _find_local_method_card(card: object, revision: int) -> Method | None:
 
 def store_card_offer(*, file: str, now: datetime) -> Offer:
     """Store an offered method card; a newer revision replaces the offer, whatever was decided on the older one."""
-    sent = method_file.parse_method_file(file.encode())[0]
+    sent = working_method_file.parse_method_file(file.encode())[0]
     with transaction.atomic():
         lock_district()
         offer = Offer.objects.filter(card=sent.uuid).first() or Offer(card=sent.uuid, revision=0)
@@ -53,7 +53,7 @@ def accept_card_offer(*, offer: Offer, based_on: int, place: Place, by: Viewer, 
         if offer.revision != based_on:
             raise Changed(_("区里刚送来这条工作法的新一稿。请返回看过，再导入。"))
         method = _find_local_method_card(offer.card, offer.revision)
-        method = method or methods.import_method_file(data=offer.file.encode(), place=place, by=by, now=now)
+        method = method or working_methods.import_method_file(data=offer.file.encode(), place=place, by=by, now=now)
         offer.state = OfferState.TAKEN
         offer.save(update_fields=["state"])
     return method

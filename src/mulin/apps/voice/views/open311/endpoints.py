@@ -15,14 +15,14 @@ from django.urls import URLPattern, path, reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import posting
+from mulin.apps.voice.actions import open311_intake
 from mulin.apps.voice.queries import categories
-from mulin.apps.voice.queries import requests as queries
-from mulin.apps.voice.queries.locating import LocationMatch
-from mulin.apps.voice.queries.requests import ServiceRequestFilters
-from mulin.apps.voice.rules.geo_services import Open311Service
-from mulin.apps.voice.views.open311 import reading
-from mulin.apps.voice.views.open311.answers import (
+from mulin.apps.voice.queries import service_requests as queries
+from mulin.apps.voice.queries.location import LocationMatch
+from mulin.apps.voice.queries.service_requests import ServiceRequestFilters
+from mulin.apps.voice.rules.open311_services import Open311Service
+from mulin.apps.voice.views.open311 import parsing
+from mulin.apps.voice.views.open311.responses import (
     TYPES,
     Wrong,
     build_open311_error_response,
@@ -30,14 +30,14 @@ from mulin.apps.voice.views.open311.answers import (
     choose_response_format,
     split_format_suffix,
 )
-from mulin.core.access import limits
+from mulin.core.access import rate_limits
 from mulin.core.access.models import ApiKey
 from mulin.core.access.queries import find_api_key_by_token
-from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict
 from mulin.core.records.locking import is_transient_error
 from mulin.core.refusals import Refusal
+from mulin.core.web.pages import Request, declare_page_access
 
 SPECIFICATION = "http://wiki.open311.org/GeoReport_v2"
 CHANGED = "2026-11-24T08:00:00+08:00"  # when the services or their questions last changed
@@ -64,7 +64,7 @@ def open311_view(*, post: bool = False) -> Callable[[Method], Method]:
             try:
                 whole = _require_street()
                 sent = request.GET
-                reading.check_jurisdiction(sent.get("jurisdiction_id", "").strip(), whole, request.get_host())
+                parsing.check_jurisdiction(sent.get("jurisdiction_id", "").strip(), whole, request.get_host())
                 response = view(request, whole, form, **named)
             except Wrong as wrong:
                 response = build_open311_error_response(form, wrong)
@@ -140,7 +140,7 @@ def list_open311_services(request: Request, whole: Place, form: str, *, testing:
 @open311_view()
 def show_open311_service(request: Request, whole: Place, form: str, *, code: str, testing: bool) -> HttpResponse:  # noqa: ARG001
     """Return an Open311 service's definition, with its extra attributes."""
-    found = reading.get_requested_service(code)
+    found = parsing.get_requested_service(code)
     attributes = [
         {
             "variable": True,
@@ -162,8 +162,8 @@ def list_or_create_open311_requests(request: Request, whole: Place, form: str, *
     """List the service requests that match the query, or create one on POST."""
     if request.method == "POST":
         return _create_service_request(request, whole, form, testing=testing)
-    asked = reading.parse_request_filters(request.GET, now=timezone.now())
-    start, stop = reading.parse_page_range(request.GET)
+    asked = parsing.parse_request_filters(request.GET, now=timezone.now())
+    start, stop = parsing.parse_page_range(request.GET)
     return build_open311_response(
         form,
         "service_requests",
@@ -206,7 +206,7 @@ def _read_posted_form(request: Request) -> QueryDict:
 
 
 def _require_api_key(post: QueryDict, *, testing: bool) -> ApiKey:
-    token = reading.clean_parameter(post.get("api_key", ""))
+    token = parsing.clean_parameter(post.get("api_key", ""))
     if not token:
         raise Wrong(403, _("缺 api_key。"))
     key = find_api_key_by_token(token)
@@ -221,10 +221,12 @@ def _create_service_request(request: Request, whole: Place, form: str, *, testin
     now = timezone.now()
     post = _read_posted_form(request)
     key = _require_api_key(post, testing=testing)
-    if not limits.consume_attempt(f"open311:{key.uuid}", limit=POSTS_PER_MINUTE, window=timedelta(minutes=1), now=now):
+    if not rate_limits.consume_attempt(
+        f"open311:{key.uuid}", limit=POSTS_PER_MINUTE, window=timedelta(minutes=1), now=now
+    ):
         raise Wrong(429, _("这个程序一分钟里递得太多了，请过一分钟再递；已经收下的都在。"))
-    reading.check_jurisdiction(reading.clean_parameter(post.get("jurisdiction_id", "")), whole, request.get_host())
-    sent, sure = reading.parse_open311_post(post, whole)
+    parsing.check_jurisdiction(parsing.clean_parameter(post.get("jurisdiction_id", "")), whole, request.get_host())
+    sent, sure = parsing.parse_open311_post(post, whole)
     notice = {
         LocationMatch.PLACE: "",
         LocationMatch.OUTSIDE: _("这个位置不在%(street)s里，先由街道收下。") % {"street": whole.name},
@@ -232,11 +234,11 @@ def _create_service_request(request: Request, whole: Place, form: str, *, testin
     }[sure]
     try:
         if testing:
-            posting.validate_open311_request(sent=sent, now=now)
+            open311_intake.validate_open311_request(sent=sent, now=now)
             number, new = f"{TESTED}-{sent.print[:12]}", True
             notice += _("这是测试：都对，什么都没有留下。")
         else:
-            slip, new = posting.record_open311_request(sent=sent, key=key, now=now)
+            slip, new = open311_intake.record_open311_request(sent=sent, key=key, now=now)
             number = slip.voice.thread.number
             door = request.build_absolute_uri(reverse("voice:slip_door"))
             notice += _(

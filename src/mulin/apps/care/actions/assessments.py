@@ -1,0 +1,170 @@
+"""Recording needs assessments and helpers."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date, datetime, timedelta
+
+from django.db import transaction
+from django.utils.translation import gettext as _
+
+from mulin.apps.care.actions.portraits import set_portrait
+from mulin.apps.care.models import Assessment, Helper, Pair
+from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RISKS, SLOTS, TIPS, VISIT_INTERVALS, join_codes
+from mulin.apps.care.rules.participants import is_actor_among
+from mulin.core.gate import Viewer
+from mulin.core.people.actions import record_consents_in_bulk
+from mulin.core.people.models import Consent, Person, Purpose
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import require
+
+CARE_PERMISSION = "care.work"
+MAX_ASSESSMENT_VALIDITY = timedelta(days=366)
+MAX_CAPACITY = 3  # households one helper has
+
+
+@dataclass(frozen=True)
+class AssessmentInput:
+    """The coded answers of a needs assessment."""
+
+    needs: Sequence[str]
+    risk: int
+    every: int
+    expires_on: date
+    tips: Sequence[str] = ()
+    slots: Sequence[str] = ()
+    dialect: str = ""
+    only_sex: str = ""
+
+
+@dataclass(frozen=True)
+class HelperOffer:
+    """A helper's skills, availability and capacity, as codes."""
+
+    kind: str
+    trained_until: date
+    capacity: int = 1
+    skills: Sequence[str] = ()
+    dialects: Sequence[str] = ()
+    slots: Sequence[str] = ()
+    sex: str = ""
+
+
+def validate_assessment(person: Person, said: AssessmentInput, today: date) -> None:
+    """Refuse an incomplete or over-long needs assessment, or one of a person who has left."""
+    require(person.left_on is None, _("已经不在这里住了。"))
+    require(join_codes(said.needs, NEEDS), _("请至少选一样需要帮的事。"))
+    require(said.risk in RISKS and said.every in VISIT_INTERVALS, _("请选要紧的程度和多久去一次。"))
+    require(today < said.expires_on <= today + MAX_ASSESSMENT_VALIDITY, _("评估最多管一年，到期要重新看过。"))
+
+
+def record_assessment(
+    *, person: Person, said: AssessmentInput, by: Viewer, now: datetime, wording: str = ""
+) -> Assessment:
+    """Record a resident's needs, ending the previous assessment; `wording` is the consent just given."""
+    return record_assessments(listed=[(person, said)], wording=wording, by=by, now=now)[0]
+
+
+def record_assessments(
+    *, listed: Sequence[tuple[Person, AssessmentInput]], by: Viewer, now: datetime, wording: str = ""
+) -> list[Assessment]:
+    """Record the needs assessments of many signed forms, all or none; `wording` is their printed consent."""
+    today = to_local_date(now)
+    with transaction.atomic():
+        people = lock_people_for_care([person for person, _said in listed], by=by)
+        for person, said in listed:
+            validate_assessment(person, said, today)
+            require(not is_actor_among(by, person.uuid), _("您自己需要什么帮助，要请同事来评估。"))
+        standing = Consent.objects.filter(purpose=Purpose.CARE, subject="", withdrawn_at=None, person__in=people)
+        agreed = set(standing.values_list("person", flat=True))
+        asked = [person for person in people if person.pk not in agreed]
+        if asked:
+            require(wording.strip(), _("要本人同意才能登记。请把那句话念给本人听，同意了再勾上。"))
+            record_consents_in_bulk(people=asked, purpose=Purpose.CARE, wording=wording, by=by, now=now)
+        earlier = Assessment.objects.filter(person__in=people, ended_at=None)
+        paused = dict(earlier.values_list("person", "paused_until"))
+        earlier.update(ended_at=now)
+        rows = Assessment.objects.bulk_create(
+            Assessment(
+                person=person,
+                needs=join_codes(said.needs, NEEDS),
+                tips=join_codes(said.tips, TIPS),
+                risk=said.risk,
+                every=said.every,
+                slots=join_codes(said.slots, SLOTS),
+                dialect=said.dialect,
+                only_sex=said.only_sex,
+                assessed_on=today,
+                expires_on=said.expires_on,
+                assessed_by=by.ref,
+                paused_until=paused.get(person.pk),
+            )
+            for person, said in listed
+        )
+        for every in {said.every for _person, said in listed}:  # who needs more now is not visited by the old rhythm
+            soon, hers = today + timedelta(days=every), [person for person, said in listed if said.every == every]
+            Pair.objects.filter(person__in=hers, state=Pair.State.ACTIVE, next_due__gt=soon).update(next_due=soon)
+    return rows
+
+
+def validate_helper_offer(person: Person, said: HelperOffer, today: date) -> None:
+    """Refuse a helper who has left or is untrained, or whose kind or capacity is invalid."""
+    require(person.left_on is None, _("已经不在这里住了。"))
+    require(said.kind in Helper.Kind.values, _("请选以什么身份帮扶。"))
+    require(1 <= said.capacity <= MAX_CAPACITY, _("一个人最多结对三户。"))
+    require(said.trained_until >= today, _("要先培训过，才能结对。"))
+
+
+def enlist_helper(
+    *, person: Person, said: HelperOffer, by: Viewer, now: datetime, photo: bytes = b"", agreed: bool = False
+) -> Helper:
+    """Create or update a helper; with consent, `photo` is shown to the households that the helper visits."""
+    with transaction.atomic():
+        row = enlist_helpers(listed=[(person, said)], by=by, now=now)[0]
+        require(
+            row.capacity == said.capacity, _("现在帮着 %(n)s 户。要少帮几户，请先结束那几对。") % {"n": row.capacity}
+        )
+        if photo:
+            set_portrait(row=row, photo=photo, agreed=agreed, by=by, now=now)
+    return row
+
+
+def enlist_helpers(*, listed: Sequence[tuple[Person, HelperOffer]], by: Viewer, now: datetime) -> list[Helper]:
+    """Create or update the helpers of a volunteer team or a party branch, all or none.
+
+    A list ends no pair, so no helper's capacity drops below the current number of households.
+    """
+    today = to_local_date(now)
+    with transaction.atomic():
+        people = lock_people_for_care([person for person, _said in listed], by=by)
+        for person, said in listed:
+            validate_helper_offer(person, said, today)
+        known = {row.person_id: row for row in Helper.objects.select_for_update().filter(person__in=people)}
+        active = Pair.objects.filter(helper__in=known.values(), state=Pair.State.ACTIVE)
+        load = Counter(active.values_list("helper", flat=True))
+        new: list[Helper] = []
+        rows: list[Helper] = []
+        for person, said in listed:
+            row = known.get(person.pk) or Helper(person=person, added_at=now, added_by=by.ref)
+            row.kind, row.capacity, row.sex = said.kind, max(said.capacity, min(load[row.pk], MAX_CAPACITY)), said.sex
+            row.skills, row.slots = join_codes(said.skills, NEEDS), join_codes(said.slots, SLOTS)
+            row.dialects, row.trained_until, row.left_at = join_codes(said.dialects, DIALECTS), said.trained_until, None
+            rows.append(row)
+            if row.pk is None:
+                new.append(row)
+            else:
+                row.save()
+        Helper.objects.bulk_create(new)
+    return rows
+
+
+def lock_people_for_care(people: Sequence[Person], *, by: Viewer) -> Sequence[Person]:
+    """Require the care permission where these people live, and lock their rows until the transaction ends."""
+    for path in {person.place_path for person in people}:
+        require_permission_at(by, CARE_PERMISSION, path)
+    locking = Person.objects.select_for_update(no_key=True).filter(pk__in=[row.pk for row in people])
+    list(locking.order_by("pk").values_list("pk"))
+    return people

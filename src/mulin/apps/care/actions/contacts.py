@@ -1,0 +1,94 @@
+"""Household contacts (干群零距离): appointing them, and recording residents' requests to be contacted."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from django.db import transaction
+from django.utils.translation import gettext as _
+
+from mulin.apps.care.actions import portraits
+from mulin.apps.care.actions.assessments import CARE_PERMISSION
+from mulin.apps.care.models import Ask, Contact
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.people.models import Person
+from mulin.core.places.models import Place
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import require
+
+
+def appoint_contact(
+    *,
+    place: Place,
+    role: str,
+    name: str,
+    phone: str,
+    by: Viewer,
+    now: datetime,
+    hours: str = "",
+    photo: bytes = b"",
+    agreed: bool = False,
+) -> Contact:
+    """Appoint the contact for every household of a place, replacing the previous one in that role."""
+    require_permission_at(by, CARE_PERMISSION, place.path)
+    require(role in Contact.Role.values and name.strip() and phone.strip(), _("请写姓名和电话：居民要找得到人。"))
+    today = to_local_date(now)
+    with transaction.atomic():
+        # Lock the place, so that two simultaneous appointments cannot both stay current.
+        Place.objects.select_for_update(no_key=True).get(pk=place.pk)
+        for before in Contact.objects.filter(place=place, role=role, ends_on=None).select_related("photo"):
+            end_contact_appointment(contact=before, by=by, now=now)
+        row = Contact.objects.create(
+            place=place,
+            place_path=place.path,
+            role=role,
+            name=name.strip(),
+            phone=phone.strip(),
+            hours=hours.strip(),
+            starts_on=today,
+            set_by=by.ref,
+        )
+        if photo:
+            portraits.set_portrait(row=row, photo=photo, agreed=agreed, by=by, now=now)
+    return row
+
+
+def delete_contact_photo(*, contact: Contact, by: Viewer, now: datetime) -> None:
+    """Delete a contact's photo and its file when the contact no longer wants it shown."""
+    require_permission_at(by, CARE_PERMISSION, contact.place_path)
+    portraits.delete_portrait(row=contact, by=by, now=now)
+
+
+def end_contact_appointment(*, contact: Contact, by: Viewer, now: datetime) -> None:
+    """End a contact's appointment for a place and delete the photo."""
+    require_permission_at(by, CARE_PERMISSION, contact.place_path)
+    with transaction.atomic():
+        delete_contact_photo(contact=contact, by=by, now=now)
+        Contact.objects.filter(pk=contact.pk, ends_on=None).update(ends_on=to_local_date(now))
+
+
+def _store_grid_contact(worker: Contact) -> Contact:
+    """Store a grid worker as a contact row for a request to point to; it is ended, as the grid names its worker."""
+    known = {"set_by": worker.set_by, "name": worker.name, "phone": worker.phone, "role": worker.role}
+    at = {"place": worker.place, "place_path": worker.place_path}
+    days = {"starts_on": worker.starts_on, "ends_on": worker.starts_on}
+    return Contact.objects.filter(**known).order_by("pk").first() or Contact.objects.create(**known, **at, **days)
+
+
+def create_contact_request(*, contact: Contact, person: Person, by: Viewer, now: datetime) -> Ask:
+    """Record a resident's request to be contacted; repeating an open request changes nothing."""
+    if by.person != str(person.uuid):
+        require_permission_at(by, CARE_PERMISSION, person.place_path)
+    theirs = contact.ends_on is None and person.place_path.startswith(contact.place_path)
+    require(theirs, _("这一位不管您这个门牌了，请看看现在是谁。"))
+    if contact.pk is None:
+        contact = _store_grid_contact(contact)
+    return Ask.objects.get_or_create(contact=contact, person=person, answered_at=None, defaults={"asked_at": now})[0]
+
+
+def mark_contact_request_answered(*, asked: Ask, by: Viewer, now: datetime) -> None:
+    """Record that somebody got in touch with the resident who asked for contact."""
+    gate.require_permission(by, CARE_PERMISSION, asked)
+    Ask.objects.filter(pk=asked.pk, answered_at=None).update(answered_at=now, answered_by=by.ref)

@@ -1,0 +1,101 @@
+"""Results of an urgent follow-up that have consequences: not found, in hospital, died."""
+
+from __future__ import annotations
+
+from datetime import date, datetime, timedelta
+
+from django.db import transaction
+from django.utils.translation import gettext as _
+
+from mulin.apps.care.actions import follow_ups, notices
+from mulin.apps.care.actions.assessments import CARE_PERMISSION
+from mulin.apps.care.models import URGENT, Assessment, FollowUp, Pair, Visit
+from mulin.core.gate import Viewer
+from mulin.core.people.actions.moves import record_departure
+from mulin.core.people.models import Person
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import require
+
+Kind, Result = FollowUp.Kind, FollowUp.Result
+LONGEST_PAUSE = timedelta(days=92)
+AFTER_PAUSE = timedelta(days=3)  # who is just home again is visited soon
+
+
+def _close_urgent_follow_up(row: FollowUp, result: str, by: Viewer, now: datetime) -> FollowUp:
+    row = follow_ups.close_follow_up(row, result, by, now)
+    require(row.kind in URGENT, _("请选择处理结果。"))
+    return row
+
+
+def report_resident_missing(*, row: FollowUp, escalate: bool, by: Viewer, now: datetime) -> FollowUp:
+    """Record that a resident was not found, and return the urgent follow-up that replaces this one.
+
+    After the first try it stays with the same worker, unless escalated; every later try goes one level up.
+    """
+    with transaction.atomic():
+        tried = FollowUp.objects.filter(pair=row.pair_id, visit=row.visit_id, result=Result.MISSING).exists()
+        escalate = escalate or tried or row.kind == Kind.MISSING
+        row = _close_urgent_follow_up(row, Result.ESCALATED if escalate else Result.MISSING, by, now)
+        if escalate:
+            return follow_ups.create_follow_up(
+                Kind.MISSING, row.pair, now, row.visit, follow_ups.find_superior(row, by)
+            )
+        return follow_ups.create_follow_up(Kind.NOT_MET, row.pair, now, row.visit, row.owner)
+
+
+def report_resident_in_hospital(*, row: FollowUp, until: date, by: Viewer, now: datetime) -> None:
+    """Close a follow-up because the resident is in hospital, and pause the visits, if there still are any."""
+    with transaction.atomic():
+        person = _close_urgent_follow_up(row, Result.HOSPITAL, by, now).pair.person
+        if person.left_on is None and Assessment.objects.filter(person=person, ended_at=None).exists():
+            pause_visits(person=person, until=until, by=by, now=now)
+
+
+def report_resident_death(*, row: FollowUp, on: date, by: Viewer, now: datetime) -> None:
+    """Close a follow-up because the resident has died, and register the death unless already done."""
+    with transaction.atomic():
+        person = _close_urgent_follow_up(row, Result.DIED, by, now).pair.person
+        require(on <= to_local_date(now), _("去世日期不能在将来。"))
+        if person.left_on is None:
+            record_departure(person=person, on=on, died=True, by=by, now=now)
+
+
+def _lock_assessment(person: Person, by: Viewer) -> Assessment:
+    require_permission_at(by, CARE_PERMISSION, person.place_path)
+    rows = list(Assessment.objects.select_for_update().filter(person=person, ended_at=None))
+    require(rows and person.left_on is None, _("这位居民现在不是帮扶对象。"))
+    return rows[0]
+
+
+def pause_visits(*, person: Person, until: date, by: Viewer, now: datetime) -> None:
+    """Cancel a resident's planned visits and notify the helpers; on `until` a worker checks for a return home."""
+    today = to_local_date(now)
+    with transaction.atomic():
+        stands = _lock_assessment(person, by)
+        require(today < until <= today + LONGEST_PAUSE, _("询问日期要在明天到三个月以内。"))
+        begins = stands.paused_until is None
+        stands.paused_until = until
+        stands.save(update_fields=["paused_until"])
+        if not begins:
+            return
+        planned = Visit.objects.filter(pair__person=person, state=Visit.State.PLANNED, ends_at__gt=now)
+        notices.notify_visits_called_off(
+            planned.select_related("pair__person", "pair__helper__person").order_by("pk"), now
+        )
+        planned.update(state=Visit.State.CANCELLED)
+        for pair in Pair.objects.filter(person=person, state=Pair.State.ACTIVE):
+            notices.notify_visits_paused(pair, now)
+
+
+def resume_visits(*, person: Person, by: Viewer, now: datetime) -> None:
+    """Resume a resident's paused visits: the next is due within days, and both sides are notified."""
+    with transaction.atomic():
+        stands = _lock_assessment(person, by)
+        require(stands.paused_until, _("走访没有暂停，可能同事刚恢复。"))
+        stands.paused_until = None
+        stands.save(update_fields=["paused_until"])
+        pairs = Pair.objects.filter(person=person, state=Pair.State.ACTIVE)
+        pairs.update(next_due=to_local_date(now) + min(AFTER_PAUSE, timedelta(days=stands.every)))
+        for pair in pairs:
+            notices.notify_pair_resumed(pair, now)

@@ -1,0 +1,228 @@
+"""Ending pairs: a helper leaves, help is no longer needed, two people are kept apart, or consent is withdrawn."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from datetime import datetime
+
+from django.db import transaction
+from django.db.models import Q
+from django.utils.translation import gettext as _
+
+from mulin.apps.care.actions import follow_ups, notices
+from mulin.apps.care.actions.assessments import CARE_PERMISSION
+from mulin.apps.care.actions.care_thread import care_transaction
+from mulin.apps.care.actions.pairing import close_pair, create_pairing_run, lock_pair, require_pair_side
+from mulin.apps.care.actions.portraits import delete_portrait
+from mulin.apps.care.models import OPEN, Assessment, Ban, FollowUp, Helper, Pair, Run, Visit
+from mulin.apps.care.queries.matching import list_barred_pairings
+from mulin.apps.care.queries.walking_times import (
+    TOO_FAR_S,
+    compute_walk_seconds,
+    get_building_path,
+    list_unmapped_buildings,
+)
+from mulin.apps.care.rules.participants import is_actor_among
+from mulin.core import gate
+from mulin.core.events import ConsentWithdrawn, PeopleMoved, PersonLeft, PersonStayed, subscribe
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.people.availability import BusyPeriod, require_helpers_available
+from mulin.core.people.models import Person, Purpose
+from mulin.core.places.permission import require_permission_at
+from mulin.core.places.queries import get_community_path
+from mulin.core.records.sealed_texts import store_sealed_text
+from mulin.core.records.writing import write_to_register
+from mulin.core.refusals import Refusal, require
+
+MAX_REASON_LENGTH = 500
+
+
+def end_pair(*, pair: Pair, side: str, by: Viewer, now: datetime) -> None:
+    """End a pair at one side's wish; the two people are not proposed to each other again."""
+    with transaction.atomic():
+        row = lock_pair(pair)
+        require_pair_side(by, row, side)
+        require(row.state in OPEN, _("这一对已经结束了。"))
+        close_pair(row, Pair.End.HELPER if side == "helper" else Pair.End.HOME, now, parted=True)
+
+
+def withdraw_proposed_pair(*, pair: Pair, by: Viewer, now: datetime) -> None:
+    """Withdraw a proposed pair, as when nobody answers or the helper is full; it may be proposed again."""
+    with transaction.atomic():
+        row = lock_pair(pair)
+        gate.require_permission(by, CARE_PERMISSION, row)
+        require(row.state == Pair.State.PROPOSED, _("这一对已经不在等答复了。"))
+        close_pair(row, Pair.End.WITHDRAWN, now)
+
+
+def allow_pairing_again(*, pair: Pair, by: Viewer, now: datetime) -> None:  # noqa: ARG001 - as every action
+    """Let two people who parted be paired again, after a change of mind or a mistake. A ban stays in force."""
+    gate.require_permission(by, CARE_PERMISSION, pair)
+    own = is_actor_among(by, pair.person.uuid, pair.helper.person.uuid)
+    require(not own, _("您是这一对里的一方，另一方愿不愿意，要请同事去问。"))
+    Pair.objects.filter(helper=pair.helper_id, person=pair.person_id).update(parted=False)
+
+
+def record_help_not_needed(*, person: Person, by: Viewer, now: datetime) -> None:
+    """Record that a resident no longer needs a helper, ending the assessment and the pairs."""
+    require_permission_at(by, CARE_PERMISSION, person.place_path)
+    with transaction.atomic():
+        end_care_for_person(person=person, end=Pair.End.HOME, now=now)
+
+
+def retire_helper(*, helper: Helper, by: Viewer, now: datetime) -> Run | None:
+    """Retire a helper and end the pairs at once; return the pairing run that proposes successors, or None."""
+    require_permission_at(by, CARE_PERMISSION, helper.person.place_path)
+    with write_to_register(by=by, now=now):  # without pairs nothing is entered, so no thread may be opened
+        row = Helper.objects.select_for_update().get(pk=helper.pk)
+        require(row.left_at is None, _("已经不做帮扶人了。"))
+        pairs = list(row.pairs.filter(state__in=OPEN).select_related("person"))
+        homes = {get_community_path(pair.person.place_path) for pair in pairs}
+        # Households in several communities need a run for the whole sub-district.
+        path = homes.pop() if len(homes) == 1 else helper.person.place_path.partition("/")[0] + "/"
+        run = (
+            create_pairing_run(path=path, by=by, now=now, leaves=row)
+            if pairs and by.can(CARE_PERMISSION, path)
+            else None
+        )
+        for pair in pairs:
+            close_pair(pair, Pair.End.HELPER, now)
+        delete_portrait(row=row, by=by, now=now)
+        row.left_at = now
+        row.save(update_fields=["left_at"])
+    return run
+
+
+def ban_pairing(*, helper: Helper, person: Person, side: str, reason: str, by: Viewer, now: datetime) -> Ban:
+    """Ban a helper and a resident from being paired; the reason is sealed, even from the care workers."""
+    require_permission_at(by, CARE_PERMISSION, person.place_path)
+    words = reason.strip()
+    require(words and len(words) <= MAX_REASON_LENGTH, _("请写明理由，最多 500 个字。只有书记看得到。"))
+    require(side in Ban.Side.values, _("请选是谁提出来的。"))
+    with care_transaction(person.place_path, by=by, now=now) as acts:
+        require(not Ban.objects.filter(helper=helper, person=person).exists(), _("这两位已经分开了。"))
+        sealed, told = store_sealed_text(words)
+        row = Ban.objects.create(helper=helper, person=person, side=side, reason=sealed, set_at=now, set_by=by.ref)
+        for pair in Pair.objects.filter(helper=helper, person=person, state__in=OPEN):
+            close_pair(pair, Pair.End.BANNED, now)
+        acts.add_entry("kept_apart", **told)
+    return row
+
+
+def ban_pairing_between_people(
+    *, one: Person, other: Person, side: str, reason: str, by: Viewer, now: datetime
+) -> list[Ban]:
+    """Ban two people from being paired in advance, whichever of them is the helper."""
+    require(one != other, _("这是同一个人。"))
+    helpers = Helper.objects.filter(person__in=[one, other], left_at=None).select_related("person").order_by("pk")
+    require(helpers, _("这两位都不是帮扶人，不会配到一起。"))
+    with transaction.atomic():
+        return [
+            ban_pairing(
+                helper=row, person=other if row.person == one else one, side=side, reason=reason, by=by, now=now
+            )
+            for row in helpers
+        ]
+
+
+def end_care_for_person(*, person: Person, end: str, now: datetime) -> None:
+    """End a resident's needs assessment and all of the resident's open pairs."""
+    Assessment.objects.filter(person=person, ended_at=None).update(ended_at=now)
+    for pair in Pair.objects.filter(person=person, state__in=OPEN):
+        close_pair(pair, end, now)
+
+
+def end_pairs_of_departed(*, now: datetime) -> int:
+    """End the pairs in which either side has moved away or died, and return how many.
+
+    Called when the departure is recorded, and by the scheduler for departures that came from an import.
+    """
+    gone = Q(person__left_on__isnull=False) | Q(helper__person__left_on__isnull=False)
+    pairs = list(Pair.objects.filter(gone, state__in=OPEN).select_related("person"))
+    if not pairs:
+        return 0
+    with transaction.atomic():
+        for pair in pairs:
+            close_pair(pair, Pair.End.HELPER if pair.person.left_on is None else Pair.End.HOME, now)
+    return len(pairs)
+
+
+def _on_consent_withdrawn(event: ConsentWithdrawn) -> None:
+    if event.purpose == Purpose.CARE:
+        end_care_for_person(person=Person.objects.get(uuid=event.person), end=Pair.End.CONSENT, now=event.at)
+
+
+def _on_person_left(event: PersonLeft) -> None:
+    end_pairs_of_departed(now=event.at)
+
+
+def _on_person_stayed(event: PersonStayed) -> None:
+    """Restore the pairs that a mistaken departure ended, and their visits where the helper is still free."""
+    # Her death closed an urgent follow-up, so nobody has seen her yet.
+    closed = FollowUp.objects.filter(pair__person__uuid=event.person, result=FollowUp.Result.DIED)
+    closed.update(done_at=None, done_by="", result="")
+    hers = Q(person__uuid=event.person) | Q(helper__person__uuid=event.person)
+    gone = (
+        Q(person__left_on__isnull=False) | Q(helper__person__left_on__isnull=False) | Q(helper__left_at__isnull=False)
+    )
+    ended = Pair.objects.filter(
+        hers, state=Pair.State.ENDED, ended_at=event.left_at, end__in=[Pair.End.HELPER, Pair.End.HOME]
+    )
+    for pair in ended.exclude(gone).select_related("helper__person", "person").order_by("pk"):
+        if not _can_restore_pair(pair, event.left_at):
+            notices.notify_pair_not_resumed(pair, event.person, event.at)
+            continue
+        pair.state = Pair.State.ACTIVE if pair.began_at else Pair.State.PROPOSED
+        pair.end, pair.ended_at = "", None
+        pair.save(update_fields=["state", "end", "ended_at"])
+        if pair.began_at is None:
+            notices.withdraw_pending_notices([pair], event.at)
+            continue
+        notices.notify_pair_resumed(pair, event.at)
+        if not follow_ups.close_moot_follow_ups(pair.follow_ups.filter(kind=FollowUp.Kind.ENDED), event.at):
+            follow_ups.create_follow_up(FollowUp.Kind.RESUMED, pair, event.at)  # a worker has passed the wrong news on
+        back = restore_cancelled_visits(pair, event.left_at, event.at)
+        notices.notify_visits_planned([visit for visit in back if visit.began_at is None], SYSTEM, event.at)
+
+
+def _can_restore_pair(pair: Pair, since: datetime) -> bool:
+    """Return whether the resident still wants help, nobody has taken over, and the helper has capacity."""
+    standing = Pair.objects.filter(state__in=OPEN)
+    taken_over = Q(helper=pair.helper_id) | Q(began_at__gt=since)
+    return (
+        standing.filter(helper=pair.helper_id).count() < pair.helper.capacity
+        and not standing.filter(taken_over, person=pair.person_id).exists()
+        and Assessment.objects.filter(person=pair.person_id, ended_at=None).exists()
+        and (str(pair.helper.uuid), pair.person_id) not in list_barred_pairings([pair.person_id])
+    )
+
+
+def restore_cancelled_visits(pair: Pair, ended_at: datetime, now: datetime) -> list[Visit]:
+    """Restore the visits that a pair's end cancelled; a visit that somebody called off stays cancelled."""
+    back = []
+    for visit in pair.visits.filter(pair_ended_at=ended_at, ends_at__gt=now, ended_at=None).order_by("starts_at"):
+        with suppress(Refusal):
+            require_helpers_available([BusyPeriod(pair.helper.person_id, visit.starts_at, visit.ends_at)])
+            visit.state, visit.pair_ended_at = Visit.State.BEGUN if visit.began_at else Visit.State.PLANNED, None
+            visit.save(update_fields=["state", "pair_ended_at"])
+            back.append(visit)
+    return back
+
+
+def _on_people_moved(event: PeopleMoved) -> None:
+    """Recompute the walking time of pairs after a move, so that workers see which now live too far apart."""
+    hers = Q(person__uuid__in=event.people) | Q(helper__person__uuid__in=event.people)
+    for pair in Pair.objects.filter(hers, state__in=OPEN).select_related("person__place", "helper__person__place"):
+        home, start = get_building_path(pair.person.place), get_building_path(pair.helper.person.place)
+        walk = int(compute_walk_seconds([home], [start], event.at)[0, 0])
+        pair.walk = walk if walk >= 0 else TOO_FAR_S
+        pair.walk_guessed = bool(list_unmapped_buildings([home, start], event.at))
+        pair.save(update_fields=["walk", "walk_guessed"])
+
+
+def register_event_handlers() -> None:
+    """Subscribe to withdrawn consents, moves, departures and deaths, and to corrections of those."""
+    subscribe(ConsentWithdrawn, _on_consent_withdrawn)
+    subscribe(PersonLeft, _on_person_left)
+    subscribe(PersonStayed, _on_person_stayed)
+    subscribe(PeopleMoved, _on_people_moved)

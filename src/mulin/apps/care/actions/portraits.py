@@ -1,0 +1,39 @@
+"""Portrait photos of contacts and helpers: shown after consent, removed when it is withdrawn."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.care.actions.care_thread import care_transaction
+from mulin.apps.care.models import Contact, Helper
+from mulin.core.gate import Viewer
+from mulin.core.records import attachments
+from mulin.core.records.models import Attachment
+from mulin.core.refusals import require
+
+
+def set_portrait(*, row: Contact | Helper, photo: bytes, agreed: bool, by: Viewer, now: datetime) -> None:
+    """Store a contact's or helper's portrait photo, given consent. The caller checks the permission.
+
+    A contact's photo is public; a helper's is shown to the households that the helper visits.
+    """
+    require(agreed, _("照片要本人同意才能放上去。"))
+    helps = isinstance(row, Helper)
+    path = row.person.place_path if isinstance(row, Helper) else row.place_path
+    audience = Attachment.STAFF if helps else Attachment.PUBLIC
+    with care_transaction(path, by=by, now=now) as acts:
+        delete_portrait(row=row, by=by, now=now)
+        file = attachments.create_attachment(acts.thread, photo, role="contact", audience=audience, now=now)
+        require(file.content_type == "image/jpeg", _("这里只放照片。"))
+        row.photo, row.photo_agreed_at = file, now
+        row.save(update_fields=["photo", "photo_agreed_at"])
+        acts.add_entry("face_shown", files=[file.sha256])
+
+
+def delete_portrait(*, row: Contact | Helper, by: Viewer, now: datetime) -> None:
+    """Delete a contact's or helper's portrait photo and its file. The caller checks the permission."""
+    if row.photo is not None:
+        attachments.delete_attachment(row.photo, by=by, now=now)
+        row.photo = None

@@ -1,0 +1,65 @@
+"""Staff pages for banning two people from being paired, whether they are paired now or not."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+from uuid import UUID
+
+from django.http import HttpResponse
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.apps.care.actions import pair_ending
+from mulin.apps.care.actions.assessments import CARE_PERMISSION
+from mulin.apps.care.desk.action_subjects import build_pair_subject, build_person_subject
+from mulin.apps.care.forms.assessments import AdvanceBanForm, BanForm
+from mulin.apps.care.models import Pair
+from mulin.core import gate
+from mulin.core.access.person_lookup import resolve_person_field
+from mulin.core.people.models import Person
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import Action, serve_action
+
+
+def _build_ban_action(run: Callable[[Any], object], form: type[BanForm]) -> Action:
+    return Action(
+        _("设置回避"),
+        run,
+        form,
+        note=_("两人正在结对的，马上结束，以后不再配对。不能撤回。"),
+        success=_("已设置回避，两人以后不再配对。"),
+        button=_("密封理由，设置回避"),
+    )
+
+
+@declare_page_access(verb=CARE_PERMISSION, post=True)
+def ban_existing_pair(request: Request, uuid: UUID) -> HttpResponse:
+    """Let staff ban the two people of a pair from being paired, with a sealed reason."""
+    viewer = request.viewer
+    pair = gate.get_visible_or_404(Pair.objects.select_related("person", "helper__person"), viewer, "read", uuid=uuid)
+    gate.require_permission(viewer, CARE_PERMISSION, pair)
+
+    def keep_apart(form: BanForm) -> str:
+        pair_ending.ban_pairing(
+            helper=pair.helper, person=pair.person, by=viewer, now=timezone.now(), **form.cleaned_data
+        )
+        return reverse("care:person", args=[pair.person.uuid])
+
+    return serve_action(request, build_pair_subject(pair, viewer), _build_ban_action(keep_apart, BanForm))
+
+
+@declare_page_access(verb=CARE_PERMISSION, post=True)
+def ban_pair_in_advance(request: Request, uuid: UUID) -> HttpResponse:
+    """Let staff ban two people who were never proposed to each other from being paired."""
+    viewer = request.viewer
+    row = gate.get_visible_or_404(Person.objects.all(), viewer, "read", uuid=uuid)
+
+    def keep_apart(form: AdvanceBanForm) -> None:
+        data = form.cleaned_data
+        other = resolve_person_field(form, "name", viewer, door=data["door"])
+        why = {name: data[name] for name in ("side", "reason")}
+        pair_ending.ban_pairing_between_people(one=row, other=other, by=viewer, now=timezone.now(), **why)
+
+    return serve_action(request, build_person_subject(row), _build_ban_action(keep_apart, AdvanceBanForm))

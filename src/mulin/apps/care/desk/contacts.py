@@ -1,0 +1,277 @@
+"""Staff pages for the contacts of households, requests for a call, and emergency access."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import Any
+from uuid import UUID
+
+from django.contrib import messages
+from django.http import HttpResponse
+from django.shortcuts import redirect
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy, gettext_noop
+
+from mulin.apps.care.actions import contacts as actions
+from mulin.apps.care.actions import emergency
+from mulin.apps.care.actions.assessments import CARE_PERMISSION
+from mulin.apps.care.desk.action_subjects import (
+    build_overview_link,
+    build_phone_cell,
+    build_row_access_logger,
+    log_care_access,
+)
+from mulin.apps.care.desk.lists import build_place_filters
+from mulin.apps.care.forms.contacts import ContactForm, EmergencyAccessForm
+from mulin.apps.care.models import Contact, Emergency
+from mulin.apps.care.queries import contacts as queries
+from mulin.apps.care.queries.my_care import list_current_helpers
+from mulin.apps.care.queries.pairs import load_current_assessments
+from mulin.apps.care.rules.codes import NEEDS, TIPS, list_code_labels
+from mulin.apps.care.table import export_contact_request_rows, export_contact_rows
+from mulin.core import gate
+from mulin.core.access.actor_names import get_public_actor_names
+from mulin.core.exports.disclosure import NOBODY, Disclosure, iter_column_uuids
+from mulin.core.people.models import Person
+from mulin.core.places.queries import list_communities, list_permitted_communities
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import refusal_as_message
+from mulin.core.workbench import (
+    Action,
+    ActionSubject,
+    Cell,
+    ChoiceFilter,
+    Column,
+    DateFilter,
+    Export,
+    Link,
+    Listing,
+    Record,
+    SearchFilter,
+    TimelineItem,
+    serve_action,
+    serve_list,
+    serve_record,
+)
+
+ROWS = 20
+CONTACTS = gettext_lazy("公示联系人")
+
+
+@declare_page_access(verb=CARE_PERMISSION, post=True)
+def list_household_contacts(request: Request) -> HttpResponse:
+    """List the current household contacts in the viewer's places, with a form to appoint another."""
+    viewer, now = request.viewer, timezone.now()
+
+    def add(form: ContactForm) -> None:
+        data = {name: value for name, value in form.cleaned_data.items() if name not in {"community", "building"}}
+        photo = data.pop("photo")
+        actions.appoint_contact(place=form.place, photo=photo.read() if photo else b"", by=viewer, now=now, **data)
+
+    def link_end(row: Contact, label: str, **query: str) -> Cell:
+        return Cell(label, href=reverse("care:end_contact", args=[row.uuid], query=query))
+
+    action = Action(
+        _("新增联系人"),
+        add,
+        partial(ContactForm, communities=list_permitted_communities(viewer, CARE_PERMISSION)),
+        note=_("姓名和电话在“有事找谁”公开，也印在门卡上。"),
+        icon="plus",
+    )
+    rows = Contact.objects.filter(viewer.build_scope_filter(CARE_PERMISSION), ends_on=None).select_related("place")
+    listing = Listing(
+        title=CONTACTS,
+        subtitle=_("居民在“有事找谁”和门卡上看到的。网格员在“网格”里指定就行"),
+        parent=build_overview_link(),
+        rows=rows.order_by("place_path", "role", "pk"),
+        filters=[
+            SearchFilter(_("姓名"), ["name"]),
+            ChoiceFilter("role", _("职务"), Contact.Role.choices),
+            *build_place_filters(viewer, "place_path"),
+        ],
+        columns=[
+            Column(_("姓名"), "name", sort="name"),
+            Column(_("职务"), lambda row: row.get_role_display(), sort="role"),
+            Column(_("范围"), "place__title", sort="place_path"),
+            Column(_("电话"), lambda row: Cell(row.phone, note=row.hours)),
+            Column(_("照片"), lambda row: link_end(row, _("删除照片"), only="photo") if row.photo_id else ""),
+            Column(_("操作"), lambda row: link_end(row, _("取消公示"))),
+        ],
+        actions={"add": action},
+        primary="add",
+        default_post="add",
+        export=Export(NOBODY, export_contact_rows),
+        empty=_("还没有公示联系人"),
+    )
+    return serve_list(request, listing)
+
+
+@declare_page_access(verb=CARE_PERMISSION, post=True)
+def remove_household_contact(request: Request, uuid: UUID) -> HttpResponse:
+    """Let staff end a contact's appointment, or delete only the contact's photo."""
+    by, now = request.viewer, timezone.now()
+    row = gate.get_visible_or_404(Contact.objects.select_related("photo"), by, "read", uuid=uuid)
+    gate.require_permission(by, CARE_PERMISSION, row)
+    if "photo" in {request.POST.get("only"), request.GET.get("only")}:
+        label, run, note = _("删除照片"), actions.delete_contact_photo, _("照片连文件一起删掉，找不回来。")
+    else:
+        label, run, note = (
+            _("取消公示"),
+            actions.end_contact_appointment,
+            _("居民不再看到这位联系人，照片一并删除，不能撤回。"),
+        )
+    url = reverse("care:contacts")
+    action = Action(label, lambda _form: run(contact=row, by=by, now=now), note=note)
+    return serve_action(request, ActionSubject(title=row.name, url=url, parent=Link(CONTACTS, url)), action)
+
+
+@declare_page_access(verb=CARE_PERMISSION, post=True)
+def list_contact_requests(request: Request) -> HttpResponse:
+    """List the residents waiting to be contacted; their waiting time feeds a public indicator."""
+    viewer, now = request.viewer, timezone.now()
+    if request.method == "POST":
+        uuid = request.POST.get("ask") or request.GET.get("ask")
+        row = next((one for one in queries.select_open_contact_requests(viewer) if str(one.uuid) == uuid), None)
+        if row is not None:
+            actions.mark_contact_request_answered(asked=row, by=viewer, now=now)
+            messages.success(request, _("已登记回电。"))
+        return redirect("care:asks")
+    listing = Listing(
+        title=gettext_lazy("待回电"),
+        subtitle=_("居民请人联系。超过一天的，公开统计"),
+        parent=build_overview_link(),
+        rows=queries.select_open_contact_requests(viewer),
+        prepare=build_row_access_logger(lambda row: row.person, viewer, "phone", gettext_noop("回电话")),
+        filters=[SearchFilter(_("姓名"), ["person__name", "contact__name"])],
+        columns=[
+            Column(_("居民"), lambda row: Cell(row.person.name, note=row.person.place.title)),
+            Column(_("电话"), lambda row: build_phone_cell(row.person)),
+            Column(_("联系人"), "contact__name", sort="contact__name"),
+            Column(_("时间"), "asked_at", sort="asked_at"),
+            Column(_("操作"), lambda row: Cell(_("已联系"), post=f"{request.path}?ask={row.uuid}")),
+        ],
+        export=Export(
+            lambda rows: Disclosure(
+                iter_column_uuids(rows, "person__uuid"), "address", gettext_noop("导出等回音的名单")
+            ),
+            export_contact_request_rows,
+        ),
+        empty=_("没有待回电的居民"),
+        per_page=ROWS,
+    )
+    return serve_list(request, listing)
+
+
+@declare_page_access(verb=CARE_PERMISSION, get=False, post=True)
+def request_contact_for_resident(request: Request, uuid: UUID, contact: UUID) -> HttpResponse:
+    """Record that a resident asked at the counter for a contact to get in touch."""
+    viewer = request.viewer
+    person = gate.get_visible_or_404(Person.objects.all(), viewer, "read", uuid=uuid)
+    row = queries.get_contact_or_404(contact, person, viewer)
+    with refusal_as_message(request, messages.WARNING):
+        actions.create_contact_request(contact=row, person=person, by=viewer, now=timezone.now())
+        messages.success(request, _("已登记，一天之内回电。"))
+    return redirect("care:person", uuid)
+
+
+@declare_page_access(verb=emergency.EMERGENCY, post=True)
+def list_emergency_accesses(request: Request) -> HttpResponse:
+    """List emergency accesses, with a form to open one for a resident in danger outside the viewer's place."""
+    viewer, now = request.viewer, timezone.now()
+    waiting = set(queries.select_emergencies_to_review(viewer).values_list("pk", flat=True))
+
+    def open_door(form: EmergencyAccessForm) -> str:
+        row = emergency.open_emergency_access(person=form.found, reason=form.cleaned_data["reason"], by=viewer, now=now)
+        return reverse("care:opened", args=[row.uuid])
+
+    def name_openers(rows: list[Emergency]) -> list[tuple[Emergency, str]]:
+        known = get_public_actor_names(row.opened_by for row in rows)
+        return [(row, known.get(row.opened_by, "")) for row in rows]
+
+    def show_name(line: tuple[Emergency, str]) -> Cell:
+        tags = ((_("待复核"), "gold"),) if line[0].pk in waiting else ()
+        return Cell(line[0].person.name, href=reverse("care:opened", args=[line[0].uuid]), tags=tags)
+
+    action = Action(
+        _("调阅一户"),
+        open_door,
+        partial(EmergencyAccessForm, communities=list_communities()),
+        note=_("可以查看一天门牌、电话和注意事项。调阅会记入公开台账，当地的书记要复核。"),
+        success="",
+        icon="triangle-alert",
+    )
+    listing = Listing(
+        title=_("紧急调阅"),
+        subtitle=_("有人有危险，又不在您负责的社区"),
+        rows=queries.select_emergency_accesses(viewer),
+        prepare=name_openers,
+        filters=[
+            ChoiceFilter("reason", _("调阅事由"), Emergency.Reason.choices),
+            DateFilter(_("日期"), "opened_at__date"),
+        ],
+        columns=[
+            Column(_("居民"), show_name),
+            Column(_("调阅事由"), lambda line: line[0].get_reason_display()),
+            Column(_("调阅人"), lambda line: line[1]),
+            Column(_("时间"), lambda line: line[0].opened_at, sort="opened_at"),
+        ],
+        actions={"open": action},
+        primary="open",
+        default_post="open",
+        export=None,  # what was opened for a day must not outlast it in a file
+        empty=_("没有调阅记录"),
+        per_page=ROWS,
+    )
+    return serve_list(request, listing)
+
+
+@declare_page_access(verb=emergency.EMERGENCY, post=True)
+def show_emergency_access(request: Request, uuid: UUID) -> HttpResponse:
+    """Show the household details that an emergency access opened for a day; a second person reviews it here."""
+    viewer, now = request.viewer, timezone.now()
+    row = gate.get_visible_or_404(Emergency.objects.select_related("person__place"), viewer, "read", uuid=uuid)
+    parent = Link(_("紧急调阅"), reverse("care:glass"))
+
+    def review(_form: object) -> str:
+        emergency.review_emergency_access(emergency=row, by=viewer, now=now)
+        return parent.href
+
+    def build_context() -> dict[str, Any]:
+        helpers, why = list_current_helpers(row.person), gettext_noop("紧急查看")
+        log_care_access([row.person], viewer, "care", why)
+        log_care_access((one.person for one in helpers), viewer, "phone", why)
+        stands, who = (
+            load_current_assessments([row.person_id]).get(row.person_id),
+            get_public_actor_names([row.opened_by]).get(row.opened_by, ""),
+        )
+        history = [TimelineItem(row.seen_at, _("已复核"))] if row.seen_at else []
+        return {
+            "row": row,
+            "needs": list_code_labels(stands.needs, NEEDS) if stands else [],
+            "tips": list_code_labels(stands.tips, TIPS) if stands else [],
+            "helpers": helpers,
+            "history": [
+                *history,
+                TimelineItem(row.opened_at, _("紧急调阅"), who, row.get_reason_display(), icon="eye"),
+            ],
+        }
+
+    action = Action(
+        _("复核"),
+        review,
+        offered=queries.select_emergencies_to_review(viewer).filter(pk=row.pk).exists(),
+        note=_("确认您已了解这次调阅的事由。"),
+        icon="check",
+    )
+    record = Record(
+        title=row.person.name,
+        url=request.path,
+        parent=parent,
+        template="care/opened.html",
+        facts="care/opened_facts.html",
+        context=build_context,
+        default_post="review",
+    )
+    return serve_record(request, record, {"review": action}, next_step="review")

@@ -1,0 +1,201 @@
+"""The staff lists of helpers, of visits, and of visits awaiting confirmation."""
+
+from __future__ import annotations
+
+from django.contrib import messages
+from django.db.models import Count, Q, QuerySet
+from django.http import HttpResponse
+from django.shortcuts import redirect
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy, gettext_noop
+
+from mulin.apps.care.actions import visits
+from mulin.apps.care.desk.action_subjects import build_overview_link, build_phone_cell, build_row_access_logger
+from mulin.apps.care.models import Helper, Pair, Visit
+from mulin.apps.care.queries import pairs
+from mulin.apps.care.rules.codes import OUTCOMES
+from mulin.apps.care.table import export_helper_rows, export_visit_rows
+from mulin.core import gate
+from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
+from mulin.core.gate import Viewer
+from mulin.core.i18n.language import format_short_date, to_local_time
+from mulin.core.places.grid_filters import GridListing
+from mulin.core.places.list_filters import build_place_filter
+from mulin.core.places.queries import list_cached_communities
+from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import refusal_as_message
+from mulin.core.workbench import (
+    Cell,
+    ChoiceFilter,
+    Column,
+    DateFilter,
+    Export,
+    Link,
+    Listing,
+    ListTab,
+    SearchFilter,
+    serve_list,
+)
+
+ROWS = 20
+VISIT_STATES = {
+    Visit.State.PLANNED: gettext_lazy("已安排"),
+    Visit.State.BEGUN: gettext_lazy("走访中"),
+    Visit.State.ENDED: gettext_lazy("待核实"),
+    Visit.State.CONFIRMED: gettext_lazy("已核实"),
+    Visit.State.DENIED: gettext_lazy("核实不属实"),
+    Visit.State.CANCELLED: gettext_lazy("未完成"),
+}
+
+
+def describe_visit_state(visit: Visit) -> str:
+    """Return the label that staff pages use for a visit's state."""
+    return str(VISIT_STATES[Visit.State(visit.state)])
+
+
+def build_place_filters(viewer: Viewer, column: str) -> list[ChoiceFilter]:
+    """Build the community filter for a viewer who arranges care in more than one community."""
+    mine = [one for one in list_cached_communities() if viewer.can(pairs.CARE_PERMISSION, one.path)]
+    return [build_place_filter(mine, column)] if len(mine) > 1 else []
+
+
+@declare_page_access(verb=pairs.CARE_PERMISSION)
+def list_helpers(request: Request) -> HttpResponse:
+    """List the current helpers for staff."""
+    viewer, today = request.viewer, to_local_date(timezone.now())
+    rows = Helper.objects.filter(left_at=None, person__left_on=None).select_related("person__place")
+    rows = rows.annotate(households=Count("pairs", filter=Q(pairs__state=Pair.State.ACTIVE)))
+    rows = rows.order_by("person__place_path", "pk")
+
+    def show_name(row: Helper) -> Cell:
+        away = ((_("请假"), "gold"),) if row.away_until else ()
+        return Cell(row.person.name, href=reverse("care:person", args=[row.person.uuid]), tags=away)
+
+    listing = Listing(
+        title=gettext_lazy("帮扶人名单"),
+        parent=build_overview_link(),
+        rows=gate.filter_visible(
+            rows.filter(viewer.build_scope_filter(pairs.CARE_PERMISSION, "person__place_path")), viewer, "list"
+        ),
+        prepare=build_row_access_logger(lambda row: row.person, viewer),
+        filters=[
+            SearchFilter(_("姓名或门牌"), ["person__name", "person__place__name"]),
+            ChoiceFilter("kind", _("身份"), Helper.Kind.choices),
+            DateFilter(_("培训有效期至"), "trained_until"),
+            *build_place_filters(viewer, "person__place_path"),
+            GridListing(request, pairs.CARE_PERMISSION, "person__place_path").build_filter(),
+        ],
+        columns=[
+            Column(_("帮扶人"), show_name, sort="person__name"),
+            Column(_("门牌"), "person__place__title", sort="person__place_path"),
+            Column(_("身份"), lambda row: row.get_kind_display()),
+            Column(_("结对户数"), lambda row: f"{row.households} / {row.capacity}", sort="households"),
+            Column(
+                _("培训有效期至"),
+                lambda row: Cell(row.trained_until, style="late" if row.trained_until < today else ""),
+                sort="trained_until",
+            ),
+        ],
+        export=Export(
+            lambda found: Disclosure(iter_column_uuids(found, "person__uuid"), "care", gettext_noop("导出帮扶人名单")),
+            export_helper_rows,
+            gate.filter_visible(rows, viewer, "export"),
+        ),
+        links=[Link(_("导入名单"), reverse("imports:helpers"), "upload")],
+        primary=Link(_("从居民档案登记"), reverse("people:list"), "plus"),
+    )
+    return serve_list(request, listing)
+
+
+def _build_visits_disclosure(rows: QuerySet[Visit]) -> Disclosure:
+    people = iter_column_uuids(rows, "pair__person__uuid", "pair__helper__person__uuid")
+    return Disclosure(people, "care", gettext_noop("导出走访记录"))
+
+
+@declare_page_access(verb=pairs.CARE_PERMISSION)
+def list_visits(request: Request) -> HttpResponse:
+    """List all visits for staff, latest first."""
+    viewer, today = request.viewer, to_local_date(timezone.now())
+    rows = Visit.objects.select_related("pair__person__place", "pair__helper__person").order_by("-starts_at", "pk")
+
+    def show_name(row: Visit) -> Cell:
+        person = row.pair.person
+        return Cell(person.name, href=reverse("care:pair", args=[row.pair.uuid]), note=person.place.title)
+
+    listing = Listing(
+        title=gettext_lazy("走访记录"),
+        parent=build_overview_link(),
+        rows=gate.filter_visible(rows.filter(pair__in=pairs.select_managed_pairs(viewer)), viewer, "list"),
+        prepare=build_row_access_logger(lambda row: row.pair.person, viewer),
+        views=[
+            ListTab(_("全部")),
+            ListTab(_("今天"), f"?from={today}&to={today}"),
+            ListTab(_("本月"), f"?from={today.replace(day=1)}&to={today}"),
+            ListTab(_("已安排"), "?state=planned"),
+        ],
+        filters=[
+            SearchFilter(
+                _("姓名或门牌"), ["pair__person__name", "pair__helper__person__name", "pair__person__place__name"]
+            ),
+            ChoiceFilter("state", _("状态"), VISIT_STATES.items()),
+            ChoiceFilter("outcome", _("走访情况"), OUTCOMES.items()),
+            DateFilter(_("日期"), "starts_at__date"),
+            *build_place_filters(viewer, "pair__person__place_path"),
+            GridListing(request, pairs.CARE_PERMISSION, "pair__person__place_path").build_filter(),
+        ],
+        columns=[
+            Column(_("走访对象"), show_name, sort="pair__person__name"),
+            Column(_("帮扶人"), "pair__helper__person__name", sort="pair__helper__person__name"),
+            Column(_("时间"), "starts_at", sort="starts_at"),
+            Column(_("服务项目"), lambda row: row.get_service_display()),
+            Column(_("状态"), lambda row: Cell(describe_visit_state(row), note=row.get_outcome_display())),
+        ],
+        export=Export(_build_visits_disclosure, export_visit_rows, gate.filter_visible(rows, viewer, "export")),
+        primary=Link(_("安排下周走访"), reverse("care:week"), "calendar-days"),
+    )
+    return serve_list(request, listing)
+
+
+def _build_times_cell(row: Visit) -> Cell:
+    began, ended = to_local_time(row.began_at or row.starts_at), to_local_time(row.ended_at or row.ends_at)
+    return Cell(f"{format_short_date(began.date())} {began:%H:%M}–{ended:%H:%M}", note=row.pair.helper.person.name)
+
+
+@declare_page_access(verb=visits.CONFIRM_PERMISSION, post=True)
+def list_visits_to_confirm(request: Request) -> HttpResponse:
+    """List the visits to confirm by telephone, one button each, except those the viewer made or recorded."""
+    viewer, now = request.viewer, timezone.now()
+    if request.method == "POST":
+        said = request.POST if "visit" in request.POST else request.GET
+        row = next((one for one in pairs.select_visits_to_confirm(viewer) if str(one.uuid) == said.get("visit")), None)
+        with refusal_as_message(request, messages.WARNING):
+            if row is not None:
+                visits.confirm_or_deny_visit(visit=row, happened=said.get("so") == "yes", by=viewer, now=now)
+                messages.success(request, _("已登记核实结果。"))
+        return redirect("care:confirming")
+
+    def answer(label: str, so: str) -> Column:
+        return Column(label, lambda row: Cell(label, post=f"{request.path}?visit={row.uuid}&so={so}"))
+
+    listing = Listing(
+        title=_("走访核实"),
+        subtitle=_("电话询问是否有人来过。走访人和记录人不能自己核实"),
+        rows=pairs.select_visits_to_confirm(viewer),
+        prepare=build_row_access_logger(lambda row: row.pair.person, viewer, "phone", gettext_noop("核实走访")),
+        filters=[SearchFilter(_("姓名"), ["pair__person__name", "pair__helper__person__name"])],
+        columns=[
+            Column(_("走访对象"), lambda row: Cell(row.pair.person.name, note=row.pair.person.place.title)),
+            Column(_("电话"), lambda row: build_phone_cell(row.pair.person)),
+            Column(_("时间 / 帮扶人"), _build_times_cell, sort="ended_at"),
+            Column(_("走访情况"), lambda row: Cell(row.get_service_display(), note=row.get_outcome_display())),
+            answer(_("属实"), "yes"),
+            answer(_("没有来过"), "no"),
+        ],
+        export=None,  # whoever only rings up takes no list of households away; 走访记录 has the export
+        empty=_("没有待核实的走访"),
+        per_page=ROWS,
+    )
+    return serve_list(request, listing)

@@ -1,0 +1,145 @@
+"""Staff pages for pairing runs: listing, computing and reviewing them."""
+
+from __future__ import annotations
+
+from functools import cache, partial
+from typing import Any
+from uuid import UUID
+
+from django import forms
+from django.contrib import messages
+from django.http import HttpResponse
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import ngettext
+
+from mulin.apps.care.actions import pairing, pairing_job
+from mulin.apps.care.desk.action_subjects import PURPOSE, build_overview_link
+from mulin.apps.care.forms.visits import PairingRunForm
+from mulin.apps.care.models import Run
+from mulin.apps.care.queries import pairs
+from mulin.apps.care.queries.proposals import build_run_context, list_people_shown_in_run
+from mulin.core import gate
+from mulin.core.access.actions.access_log import write_access_log_rows
+from mulin.core.forms.fields import TickedKeysField
+from mulin.core.places.queries import get_community_title, list_permitted_places
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import (
+    Action,
+    Cell,
+    ChoiceFilter,
+    Column,
+    DateFilter,
+    Link,
+    Listing,
+    Record,
+    serve_list,
+    serve_record,
+)
+
+
+class AdoptForm(forms.Form):
+    """A form for excluding new pairs from a pairing run before it is adopted."""
+
+    without = TickedKeysField(required=False)
+
+    def __init__(self, *args: Any, choices: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["without"].label = _("不合适的请勾选，这些不征求意见")
+        self.fields["without"].widget.choices = choices
+
+
+@declare_page_access(verb=pairs.CARE_PERMISSION, post=True)
+def list_pairing_runs(request: Request) -> HttpResponse:
+    """List the pairing runs so far, with a form to compute a new one."""
+    viewer, now = request.viewer, timezone.now()
+    mine = list_permitted_places(viewer, pairs.CARE_PERMISSION)
+
+    def propose(form: PairingRunForm) -> str:
+        place = mine.filter(code=form.cleaned_data["place"]).first() or mine.first()
+        path = place.path if place else ""
+        if pairing_job.needs_background_pairing(path):
+            return reverse("jobs:progress", args=[pairing_job.enqueue_pairing_job(path=path, by=viewer, now=now).uuid])
+        return reverse("care:run", args=[pairing.create_pairing_run(path=path, by=viewer, now=now).uuid])
+
+    action = Action(
+        _("生成结对方案"),
+        propose,
+        partial(PairingRunForm, places=mine),
+        note=_("先顾关注等级最高的，再让大家少走路；已经熟悉的，走十分钟以内不换。您审核以后才征求双方意见。"),
+        success="",
+        icon="hand-heart",
+    )
+    listing = Listing(
+        title=_("结对方案"),
+        parent=build_overview_link(),
+        rows=gate.filter_visible(Run.objects.defer("found"), viewer, "list").order_by("-made_at", "-pk"),
+        filters=[ChoiceFilter("state", _("状态"), Run.State.choices), DateFilter(_("日期"), "made_at__date")],
+        columns=[
+            Column(_("生成时间"), lambda row: Cell(row.made_at, href=reverse("care:run", args=[row.uuid])), "made_at"),
+            Column(_("范围"), lambda row: get_community_title(row.place_path), sort="place_path"),
+            Column(_("状态"), lambda row: row.get_state_display(), sort="state"),
+        ],
+        actions={"propose": action},
+        primary="propose",
+        default_post="propose",
+        export=None,  # the pairs that came of a proposal are exported from the list of pairs
+        empty=_("还没有结对方案"),
+    )
+    return serve_list(request, listing)
+
+
+@declare_page_access(verb=pairs.CARE_PERMISSION, post=True)
+def review_pairing_run(request: Request, uuid: UUID) -> HttpResponse:
+    """Show a pairing run, where staff exclude unsuitable pairs and adopt or discard the rest."""
+    viewer, now = request.viewer, timezone.now()
+    row = gate.get_visible_or_404(Run.objects.select_related("left__person"), viewer, "read", uuid=uuid)
+    # Both the form's choices and the page need the description; compute it once per request.
+    describe = cache(lambda: build_run_context(row, pairing.load_proposal(row)))
+
+    def build_context() -> dict[str, Any]:
+        write_access_log_rows(
+            subjects=list_people_shown_in_run(describe()), field="care", purpose=PURPOSE, by=viewer, now=now
+        )
+        return describe()
+
+    def adopt(form: AdoptForm) -> str:
+        made = pairing.adopt_pairing_run(run=row, without=form.cleaned_data["without"] or (), by=viewer, now=now)
+        messages.success(
+            request,
+            ngettext("已采用，%(n)s 对待双方确认。", "已采用，%(n)s 对待双方确认。", len(made)) % {"n": len(made)},
+        )
+        return reverse("care:desk", query={"show": pairs.ASKED})
+
+    def drop(_form: forms.Form) -> str:
+        pairing.discard_pairing_run(run=row, by=viewer, now=now)
+        return reverse("care:runs")
+
+    new = [
+        (one.line.home, f"{one.home.person.name} · {one.helper.person.name}")
+        for one in describe()["new"]
+        if one.home and one.helper
+    ]
+    waits = row.state == Run.State.PROPOSED
+    actions = {
+        "adopt": Action(
+            _("采用方案"),
+            adopt,
+            partial(AdoptForm, choices=new),
+            offered=waits and bool(describe()["new"]),
+            note=_("采用以后征求双方意见，双方都愿意才开始结对。"),
+            success="",
+            icon="check",
+        ),
+        "drop": Action(_("不采用"), drop, offered=waits, note=_("现有的结对不变。"), icon="x"),
+    }
+    record = Record(
+        title=_("%(place)s结对方案") % {"place": get_community_title(row.place_path)},
+        url=request.path,
+        parent=Link(_("结对方案"), reverse("care:runs")),
+        template="care/run.html",
+        context=build_context,
+        default_post="adopt",
+    )
+    return serve_record(request, record, actions, next_step="adopt")

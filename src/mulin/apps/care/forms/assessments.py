@@ -1,0 +1,111 @@
+"""Forms for needs and for a helper's skills: check boxes, no free text."""
+
+from __future__ import annotations
+
+from datetime import date, timedelta
+from typing import Any
+
+from django import forms
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.care.actions.assessments import AssessmentInput, HelperOffer
+from mulin.apps.care.models import Ban, Helper
+from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RISKS, SLOTS, TIPS, VISIT_INTERVALS, Text, split_codes
+from mulin.core.forms.fields import DayField
+
+CONSENT_WORDING = _("为了结对帮扶，社区登记我需要什么帮助，告诉来帮我的人；我随时可以收回。")
+HALF_YEAR = timedelta(days=183)
+
+
+def build_checkbox_field(label: Any, known: dict[str, Text], *, required: bool = False) -> forms.MultipleChoiceField:
+    return forms.MultipleChoiceField(
+        label=label, choices=list(known.items()), required=required, widget=forms.CheckboxSelectMultiple
+    )
+
+
+def build_photo_field() -> forms.FileField:
+    """Build an optional upload field for a portrait photo."""
+    return forms.FileField(label=_("照片"), required=False, widget=forms.FileInput(attrs={"accept": "image/*"}))
+
+
+class AssessmentForm(forms.Form):
+    """A form for assessing a resident's needs."""
+
+    needs = build_checkbox_field(_("帮扶需求"), NEEDS, required=True)
+    risk = forms.TypedChoiceField(label=_("关注等级"), choices=[("", _("请选")), *RISKS.items()], coerce=int)
+    every = forms.TypedChoiceField(label=_("走访频次"), choices=list(VISIT_INTERVALS.items()), coerce=int, initial=7)
+    tips = build_checkbox_field(_("上门要注意"), TIPS)
+    slots = build_checkbox_field(_("什么时候方便"), SLOTS)
+    dialect = forms.ChoiceField(label=_("只听得懂"), choices=[("", _("都可以")), *DIALECTS.items()], required=False)
+    only_sex = forms.ChoiceField(
+        label=_("帮扶人"),
+        choices=[("", _("男女都可以")), ("f", _("只要女的")), ("m", _("只要男的"))],
+        required=False,
+    )
+    expires_on = DayField(label=_("评估有效期至"))
+    agreed = forms.BooleanField(label=CONSENT_WORDING, required=False, help_text=_("念给本人听，同意了再勾。"))
+
+    def __init__(self, *args: Any, today: date, agreed: bool, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["expires_on"].initial = today + HALF_YEAR
+        if agreed:
+            del self.fields["agreed"]
+
+    def said(self) -> AssessmentInput:
+        """Return the cleaned data as the input of a needs assessment."""
+        return AssessmentInput(**{name: value for name, value in self.cleaned_data.items() if name != "agreed"})
+
+
+class HelperOfferForm(forms.Form):
+    """A form for a helper's skills, availability and capacity."""
+
+    kind = forms.ChoiceField(label=_("身份"), choices=Helper.Kind.choices)
+    capacity = forms.TypedChoiceField(
+        label=_("最多结对几户"), choices=[(1, "1"), (2, "2"), (3, "3")], coerce=int, initial=1
+    )
+    skills = build_checkbox_field(_("服务项目"), NEEDS)
+    dialects = build_checkbox_field(_("会说"), DIALECTS)
+    slots = build_checkbox_field(_("什么时候有空"), SLOTS)
+    sex = forms.ChoiceField(label=_("性别"), choices=[("", _("不说")), ("f", _("女")), ("m", _("男"))], required=False)
+    trained_until = DayField(label=_("培训有效期至"))
+    photo = build_photo_field()
+    agreed = forms.BooleanField(
+        label=_("本人同意给去帮的人家看照片"), required=False, help_text=_("没有照片，这里不用勾。")
+    )
+
+    def said(self) -> HelperOffer:
+        """Return the cleaned data as a helper's offer."""
+        return HelperOffer(
+            **{name: value for name, value in self.cleaned_data.items() if name not in {"photo", "agreed"}}
+        )
+
+    def face(self) -> dict[str, Any]:
+        """Return the uploaded photo and the helper's consent to show it, as keyword arguments."""
+        photo = self.cleaned_data["photo"]
+        return {"photo": photo.read() if photo else b"", "agreed": self.cleaned_data["agreed"]}
+
+
+class BanForm(forms.Form):
+    """A form for banning two people from being paired."""
+
+    side = forms.ChoiceField(label=_("提出方"), choices=Ban.Side.choices)
+    reason = forms.CharField(
+        label=_("理由"),
+        max_length=500,
+        widget=forms.Textarea(attrs={"rows": 2}),
+        help_text=_("写好就密封，只有书记和街道看得到。"),
+    )
+
+
+class AdvanceBanForm(BanForm):
+    """A form for banning a pairing in advance, which also asks who the other person is."""
+
+    name = forms.CharField(label=_("回避对象"), max_length=120)
+    door = forms.CharField(label=_("门牌"), required=False, max_length=40, help_text=_("有同名的才要写，像 3-201。"))
+    field_order = ("name", "door", "side", "reason")
+
+
+def build_form_initial(row: Any, codes: tuple[str, ...]) -> dict[str, Any]:
+    """Return a row's fields as initial form data, with the `codes` columns split into lists."""
+    plain = {field.attname: getattr(row, field.attname) for field in row._meta.concrete_fields}  # noqa: SLF001
+    return {**plain, **{name: split_codes(plain[name]) for name in codes}}

@@ -1,0 +1,203 @@
+"""The contacts of a household, and the share of households whose contact answers within a day."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from typing import Any
+from uuid import UUID
+
+from django.core.cache import cache
+from django.db.models import QuerySet
+from django.utils import timezone
+
+from mulin.apps.care.actions.care_thread import MIN_PUBLIC_COUNT
+from mulin.apps.care.models import Ask, Contact, Emergency
+from mulin.core import gate
+from mulin.core.access.grid_workers import get_grid_worker_names
+from mulin.core.gate import Viewer
+from mulin.core.people.models import Person
+from mulin.core.places.grids import GridMap, describe_grid_area, get_grid_title, sort_grids
+from mulin.core.places.models import Grid, GridPlace, Kind, Place
+from mulin.core.places.queries import choose_duty_phone, find_subdistrict, get_community_path, list_path_prefixes
+from mulin.core.records.days import to_local_date
+
+ANSWER_DEADLINE, MEASURED_PERIOD = timedelta(days=1), timedelta(days=90)
+DOORS_CACHE_KEY, DOORS_CACHE_SECONDS = "mulin.doors-by-community", 600
+ROLE_ORDER = list(Contact.Role.values)
+
+
+def _select_contacts_covering(path: str) -> QuerySet[Contact]:
+    return Contact.objects.filter(place_path__in=list_path_prefixes(path), ends_on=None).select_related(
+        "place", "photo"
+    )
+
+
+def list_grid_contacts(grids: Iterable[Grid]) -> list[Contact]:
+    """Return the workers of grids as unsaved contacts, so that one who has left disappears at once."""
+    today, rows = to_local_date(timezone.now()), list(grids)
+    workers = get_grid_worker_names(rows, today)
+    homes = Place.objects.defer("shape").in_bulk({grid.community_id for grid in rows if grid.pk in workers})
+    whole = find_subdistrict() if any(not home.phone for home in homes.values()) else None
+    return [
+        Contact(
+            uuid=grid.uuid,
+            place=(home := homes[grid.community_id]),
+            place_path=home.path,
+            role=Contact.Role.GRID,
+            name=workers[grid.pk],
+            phone=grid.phone or choose_duty_phone(home, whole),
+            starts_on=today,
+            set_by=f"grid:{grid.uuid}",
+        )
+        for grid in rows
+        if grid.pk in workers
+    ]
+
+
+def find_grid_contact(path: str) -> Contact | None:
+    """Return the worker of the grid that contains a place path as an unsaved contact, or None."""
+    grid = GridMap().find_grid(path)
+    return next(iter(list_grid_contacts([grid])), None) if grid else None
+
+
+def _pick_nearest_per_role(rows: Iterable[Any], path: str) -> list[Any]:
+    found = {row.role: row for row in sorted(rows, key=lambda row: len(row.place_path))}
+    if worker := find_grid_contact(path):
+        named = found.get(worker.role)
+        found[worker.role] = named if named and named.name == worker.name else worker  # hers has hours and a photo
+    return sorted(found.values(), key=lambda row: ROLE_ORDER.index(row.role))
+
+
+def list_nearest_contacts(path: str) -> list[Contact]:
+    """Return a household's current contacts: for each role, the one for the smallest enclosing place."""
+    return _pick_nearest_per_role(_select_contacts_covering(path), path)
+
+
+def list_contacts_with_deadlines(person: Person) -> list[tuple[Contact, datetime | None]]:
+    """Return a resident's contacts, each with the deadline of an open request to that contact, if any."""
+    asks = Ask.objects.filter(person=person, answered_at=None).select_related("contact")
+    asked = {ask.contact_id: ask.asked_at + ANSWER_DEADLINE for ask in asks}
+    of_grids = {ask.contact.set_by: ask.asked_at + ANSWER_DEADLINE for ask in asks}
+    return [
+        (row, asked.get(row.pk) if row.pk else of_grids.get(row.set_by))
+        for row in list_nearest_contacts(person.place_path)
+    ]
+
+
+def get_contact_or_404(uuid: UUID, person: Person, viewer: Viewer) -> Contact:
+    """Return a stored contact, or the worker of the person's grid; raise 404 for any other uuid."""
+    worker = find_grid_contact(person.place_path)
+    return (
+        worker
+        if worker and worker.uuid == uuid
+        else gate.get_visible_or_404(Contact.objects.all(), viewer, "read", uuid=uuid)
+    )
+
+
+def list_grid_workers(community: Place, home: str) -> list[tuple[Contact, str, str, bool]]:
+    """Return each grid's worker, name, places and whether it contains `home`, with that grid first."""
+    grids = {grid.uuid: grid for grid in sort_grids(Grid.objects.filter(community=community))}
+    if not grids:
+        return []
+    links = GridPlace.objects.filter(grid__community=community).select_related("place__parent__parent")
+    places, own = defaultdict[int, list[Place]](list), GridMap().find_grid(home)
+    for link in links:
+        places[link.grid_id].append(link.place)
+    found = [
+        (one, get_grid_title(grid), describe_grid_area(places[grid.pk]), grid == own)
+        for one in list_grid_contacts(grids.values())
+        if (grid := grids[one.uuid])
+    ]
+    return sorted(found, key=lambda row: not row[3])
+
+
+def select_community_contacts(within: str) -> QuerySet[Contact]:
+    """Return the current household contacts of a community."""
+    rows = Contact.objects.filter(place_path__startswith=within, ends_on=None).select_related("place", "photo")
+    return rows.order_by("place_path", "role", "pk")
+
+
+def map_contacts_to_punctuality(now: datetime) -> dict[int, bool]:
+    """Return, for each contact asked in the last three months, whether every answer came within a day."""
+    times: dict[int, list[bool]] = defaultdict(list)
+    asked = Ask.objects.filter(asked_at__range=(now - MEASURED_PERIOD, now))
+    for contact, at, answered in asked.values_list("contact", "asked_at", "answered_at"):
+        if answered is not None or now - at > ANSWER_DEADLINE:  # what was asked an hour ago still has time
+            times[contact].append(answered is not None and answered - at <= ANSWER_DEADLINE)
+    return {contact: all(kept) for contact, kept in times.items()}
+
+
+def list_prompt_contact_ids(now: datetime) -> set[int]:
+    """Return the ids of the contacts who answered every recent request within a day."""
+    return {contact for contact, kept in map_contacts_to_punctuality(now).items() if kept}
+
+
+@dataclass(frozen=True)
+class ContactCoverage:
+    """A community's households, those with a contact, and those with a prompt one; None means too few to publish."""
+
+    place: Place
+    doors: int
+    named: int | None
+    prompt: int | None
+
+    @property
+    def share(self) -> int:
+        """Return the percentage of households whose contact answered within a day."""
+        return 100 * (self.prompt or 0) // max(1, self.doors)
+
+
+def _load_doors_by_community() -> dict[str, list[str]]:
+    known: dict[str, list[str]] | None = cache.get(DOORS_CACHE_KEY)
+    if known is None:
+        known = defaultdict(list)
+        for path in Place.objects.filter(kind=Kind.DOOR).values_list("path", flat=True):
+            known[get_community_path(path)].append(path)
+        cache.set(DOORS_CACHE_KEY, dict(known), DOORS_CACHE_SECONDS)
+    return known
+
+
+def _suppress_small_count(count: int) -> int | None:
+    return count if count == 0 or count >= MIN_PUBLIC_COUNT else None
+
+
+def compute_contact_coverage(places: Iterable[Place], now: datetime) -> list[ContactCoverage]:
+    """Return the public contact indicator per community; counts below ten households are withheld."""
+    doors, swift = _load_doors_by_community(), list_prompt_contact_ids(now)
+    named: dict[str, list[tuple[str, bool]]] = defaultdict(list)
+    for pk, path in Contact.objects.filter(ends_on=None).values_list("pk", "place_path"):
+        named[get_community_path(path)].append((path, pk in swift))
+    grids = GridMap()
+    staffed = get_grid_worker_names(set(grids.by_path.values()), to_local_date(now))
+    found = []
+    for place in places:
+        here, all_ = named.get(place.path, []), doors.get(place.path, [])
+        with_name = sum(
+            any(door.startswith(path) for path, _swift in here)
+            or bool((grid := grids.find_grid(door)) and grid.pk in staffed)
+            for door in all_
+        )
+        quick = sum(any(swift and door.startswith(path) for path, swift in here) for door in all_)
+        found.append(ContactCoverage(place, len(all_), _suppress_small_count(with_name), _suppress_small_count(quick)))
+    return found
+
+
+def select_open_contact_requests(viewer: Viewer) -> QuerySet[Ask]:
+    """Return the unanswered contact requests that the viewer may see, oldest first."""
+    rows = gate.filter_visible(Ask.objects.filter(answered_at=None, person__left_on=None), viewer, "list")
+    return rows.select_related("contact", "person__place").order_by("asked_at", "pk")
+
+
+def select_emergency_accesses(viewer: Viewer) -> QuerySet[Emergency]:
+    """Return the viewer's own unexpired emergency accesses, and those in the places the viewer reviews."""
+    rows = gate.filter_visible(Emergency.objects.all(), viewer, "list")
+    return rows.select_related("person__place").order_by("-opened_at", "-pk")
+
+
+def select_emergencies_to_review(viewer: Viewer) -> QuerySet[Emergency]:
+    """Return the unreviewed emergency accesses that others opened in the places the viewer reviews."""
+    rows = Emergency.objects.filter(viewer.build_scope_filter("care.trust", "person__place_path"), seen_at=None)
+    return rows.exclude(opened_by=viewer.ref)

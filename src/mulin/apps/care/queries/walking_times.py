@@ -1,0 +1,69 @@
+"""Walking times of helpers from building to building.
+
+Where a building is not on the map, a guess from the addresses puts neighbours first. No page shows it as a time.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from datetime import datetime
+
+import numpy as np
+from numpy.typing import NDArray
+
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.queries import get_community_path
+from mulin.core.places.walking_network import load_walking_map
+from mulin.engines import reach
+
+FARTHEST_S = 1800
+TOO_FAR_S = FARTHEST_S + 1  # kept for a pair that lives farther apart since somebody moved
+SAME_BUILDING_S, SAME_PART_S, SAME_COMMUNITY_S = 60, 300, 900
+
+
+def get_building_path(place: Place) -> str:
+    """Return the path of the building that contains a place; the pairing engine learns no more of an address."""
+    return place.path.rsplit("/", 2)[0] + "/" if place.kind == Kind.DOOR else place.path
+
+
+def estimate_walk_from_paths(one: str, other: str) -> int:
+    """Estimate the walking seconds between two place paths; return -1 if they are in different communities.
+
+    >>> estimate_walk_from_paths("BG/GH/3/", "BG/GH/3/"), estimate_walk_from_paths("BG/GH/3/", "BG/GH/4/"), estimate_walk_from_paths("BG/GH/3/", "BG/YX/3/")
+    (60, 300, -1)
+    """
+    if one == other:
+        return SAME_BUILDING_S
+    if one.rsplit("/", 2)[0] == other.rsplit("/", 2)[0]:
+        return SAME_PART_S
+    return SAME_COMMUNITY_S if get_community_path(one) == get_community_path(other) else -1
+
+
+def list_unmapped_buildings(buildings: Iterable[str], now: datetime) -> frozenset[str]:
+    """Return the buildings that are not on the map, for which `compute_walk_seconds` can only estimate."""
+    known = load_walking_map(now)
+    return frozenset(path for path in buildings if not (known and known.is_connected(path)))
+
+
+def compute_walk_seconds(homes: Sequence[str], helpers: Sequence[str], now: datetime) -> NDArray[np.int64]:
+    """Return the homes-by-helpers matrix of an adult's walking seconds from each helper; -1 beyond half an hour."""
+    known = load_walking_map(now)
+    placed = {
+        path: number
+        for path, number in (known.number if known else {}).items()
+        if known and known.doors.edge[number] >= 0
+    }
+    table = np.full((len(homes), len(helpers)), -1, np.int64)
+    rows, columns = ([at for at, path in enumerate(paths) if path in placed] for paths in (homes, helpers))
+    if known and rows and columns:
+        cost = known.memoize("care", lambda: reach.costs(known.net, reach.walkers()["adult"]))
+        to, start = (
+            known.doors.take(np.array([placed[paths[at]] for at in those], np.int64))
+            for paths, those in ((homes, rows), (helpers, columns))
+        )
+        table[np.ix_(rows, columns)] = reach.many_to_many(cost, start, to, FARTHEST_S).dense().T
+    for row, home in enumerate(homes):
+        for column, helper in enumerate(helpers):
+            if home not in placed or helper not in placed:
+                table[row, column] = estimate_walk_from_paths(home, helper)
+    return table

@@ -1,0 +1,259 @@
+"""Tasks of care workers; their texts name helpers, and name recipients only with a logged access."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from datetime import date, datetime, timedelta
+from functools import partial
+from typing import Any
+from uuid import UUID
+
+from django.db.models import Exists, OuterRef, Q, QuerySet, Subquery, TextField, Value
+from django.db.models.functions import Cast, Coalesce, Greatest
+from django.urls import reverse
+from django.utils.functional import Promise
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.care.models import URGENT, Assessment, FollowUp, Helper, Pair
+from mulin.apps.care.policies import CARE_PERMISSION, CONFIRM, TRUST
+from mulin.apps.care.queries import contacts, due, pairs, stand_ins, weekly_visits
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.records import tasks
+from mulin.core.records.days import to_local_date
+from mulin.core.records.tasks import TaskType
+
+HELPER_NAME_COLUMN, ADVANCE_NOTICE = "helper__person__name", timedelta(days=14)
+RESIDENT_COLUMNS: dict[str, Any] = {"place": "person__place_path", "person": "person__uuid", "sensitive": "care"}
+PAIR_RESIDENT_COLUMNS: dict[str, Any] = RESIDENT_COLUMNS | {
+    "place": "pair__person__place_path",
+    "person": "pair__person__uuid",
+}
+
+
+def _make_deadline_rule(days: int) -> Callable[[date], date]:
+    return lambda day: day + timedelta(days=days)
+
+
+def _make_detail_url_builder(name: str, action: str = "") -> Callable[[str], str]:
+    return lambda key: reverse(f"care:{name}", args=[UUID(key)], query={"do": action} if action else None)
+
+
+def _label_task_with_helper(task: tasks.Task, _today: date) -> tasks.Task:
+    return replace(task, text=_("帮扶人%(name)s") % {"name": task.text})
+
+
+def _make_list_url_builder(name: str) -> Callable[[str], str]:
+    return lambda _key: reverse(f"care:{name}")
+
+
+def _build_follow_up_task_type(name: str, title: str | Promise, which: Q, *, urgent: bool = False) -> TaskType:
+    """Build a task type for follow-ups; colleagues see them too, so that none waits for an absent assignee."""
+    waits = which & Q(done_at=None)
+    return TaskType(
+        name,
+        title,
+        CARE_PERMISSION,
+        lambda viewer, _now: gate.filter_visible(FollowUp.objects.filter(waits), viewer, "list"),
+        day="raised_at",
+        text="kind",
+        key="uuid",
+        url=_make_detail_url_builder("follow_up"),
+        refine=lambda task, _today: replace(task, text=str(FollowUp.Kind(task.text).label)),
+        by="owner__uuid",
+        whose="named",
+        urgent=urgent,
+        shortcuts=((_("帮扶人"), "#contacts"), (_("填结果"), "?do=finish")) if urgent else (),
+        **PAIR_RESIDENT_COLUMNS,
+    )
+
+
+def _build_unpaired_since_expression() -> Greatest:
+    """Return an SQL expression for the later of a resident's assessment date and the last pair's end."""
+    ended = Pair.objects.filter(person=OuterRef("person"), began_at__isnull=False, ended_at__isnull=False)
+    # Cast to text, so that a date and a datetime can be compared.
+    last = Cast(Subquery(ended.order_by("-ended_at").values("ended_at")[:1]), TextField())
+    assessed = Cast("assessed_on", TextField())
+    return Greatest(assessed, Coalesce(last, assessed))
+
+
+def _select_expiring_assessments(viewer: Viewer, now: datetime) -> QuerySet[Assessment]:
+    rows = Assessment.objects.filter(
+        viewer.build_scope_filter(CARE_PERMISSION, RESIDENT_COLUMNS["place"]), ended_at=None, person__left_on=None
+    )
+    return rows.filter(expires_on__lte=to_local_date(now) + ADVANCE_NOTICE)
+
+
+def _select_pauses_to_review(viewer: Viewer, now: datetime) -> QuerySet[Assessment]:
+    here = viewer.build_scope_filter(CARE_PERMISSION, RESIDENT_COLUMNS["place"])
+    return due.select_paused_assessments().filter(here, person__left_on=None, paused_until__lte=to_local_date(now))
+
+
+def _select_helpers_due_training(viewer: Viewer, now: datetime) -> QuerySet[Helper]:
+    helping = Exists(Pair.objects.filter(helper=OuterRef("pk"), state=Pair.State.ACTIVE))
+    rows = Helper.objects.filter(viewer.build_scope_filter(CARE_PERMISSION, RESIDENT_COLUMNS["place"]), helping)
+    return rows.filter(trained_until__lte=to_local_date(now) + ADVANCE_NOTICE)
+
+
+def register_tasks() -> None:
+    tasks.register(
+        _build_follow_up_task_type("care.danger", _("立即核实"), Q(kind__in=URGENT), urgent=True),
+        _build_follow_up_task_type("care.follow_up", _("跟进帮扶"), ~Q(kind__in=[*URGENT, FollowUp.Kind.FOUND])),
+        # Apart from the others, so that a pile of these does not hide a death.
+        _build_follow_up_task_type("care.found", _("了解情况"), Q(kind=FollowUp.Kind.FOUND)),
+        TaskType(
+            "care.alone",
+            _("安排帮扶人"),
+            CARE_PERMISSION,
+            lambda viewer, _now: pairs.select_unpaired_assessments(viewer),
+            day=_build_unpaired_since_expression(),
+            due=_make_deadline_rule(7),
+            text=Value(""),
+            key="uuid",
+            url=lambda _key: f"{reverse('care:desk')}?show={pairs.ALONE}",
+            pile_url=partial(reverse, "care:desk", query={"show": pairs.ALONE}),
+            by="assessed_by",
+            **RESIDENT_COLUMNS,
+        ),
+        TaskType(
+            "care.answers",
+            _("征求结对意见"),
+            CARE_PERMISSION,
+            lambda viewer, _now: pairs.select_managed_pairs(viewer).filter(state=Pair.State.PROPOSED),
+            day="made_at",
+            due=_make_deadline_rule(7),
+            text=HELPER_NAME_COLUMN,
+            refine=_label_task_with_helper,
+            key="uuid",
+            url=_make_detail_url_builder("pair"),
+            pile_url=partial(reverse, "care:answers"),
+            by="run__made_by",
+            **RESIDENT_COLUMNS,
+        ),
+        TaskType(
+            "care.stand_in",
+            _("安排替班"),
+            CARE_PERMISSION,
+            lambda viewer, now: stand_ins.filter_pairs_needing_stand_in(
+                pairs.select_managed_pairs(viewer), to_local_date(now)
+            ),
+            day="helper__away_from",
+            text=HELPER_NAME_COLUMN,
+            refine=_label_task_with_helper,
+            key="uuid",
+            url=_make_detail_url_builder("stand_in"),
+            by="run__made_by",
+            **RESIDENT_COLUMNS,
+        ),
+        TaskType(
+            "care.visit",
+            _("安排走访"),
+            CARE_PERMISSION,
+            lambda viewer, now: weekly_visits.select_pairs_due_planning(viewer, to_local_date(now)),
+            day="next_due",
+            text=HELPER_NAME_COLUMN,
+            refine=_label_task_with_helper,
+            key="uuid",
+            url=_make_detail_url_builder("pair", "plan"),
+            pile_url=partial(reverse, "care:week"),
+            by="run__made_by",
+            covers=("care.Pair.next_due",),
+            **RESIDENT_COLUMNS,
+        ),
+        TaskType(
+            "care.slip",
+            _("录入走访回条"),
+            CARE_PERMISSION,
+            weekly_visits.select_visits_awaiting_slips,
+            day="starts_at",
+            due=_make_deadline_rule(6),
+            text=f"pair__{HELPER_NAME_COLUMN}",
+            refine=_label_task_with_helper,
+            key="uuid",
+            url=_make_list_url_builder("slips"),
+            pile_url=partial(reverse, "care:slips"),
+            by="planned_by",
+            **PAIR_RESIDENT_COLUMNS,
+        ),
+        TaskType(
+            "care.confirm",
+            _("核实走访"),
+            CONFIRM,
+            lambda viewer, _now: pairs.select_visits_to_confirm(viewer),
+            day="ended_at",
+            due=_make_deadline_rule(3),
+            text=f"pair__{HELPER_NAME_COLUMN}",
+            refine=_label_task_with_helper,
+            key="uuid",
+            url=_make_list_url_builder("confirming"),
+            pile_url=partial(reverse, "care:confirming"),
+            by="planned_by",
+            **PAIR_RESIDENT_COLUMNS,
+        ),
+        TaskType(
+            "care.assess",
+            _("重新评估"),
+            CARE_PERMISSION,
+            _select_expiring_assessments,
+            day="expires_on",
+            text=Value(""),
+            key="person__uuid",
+            url=_make_detail_url_builder("person", "assess"),
+            by="assessed_by",
+            covers=("care.Assessment.expires_on",),
+            **RESIDENT_COLUMNS,
+        ),
+        TaskType(
+            "care.paused",
+            _("询问是否恢复走访"),
+            CARE_PERMISSION,
+            _select_pauses_to_review,
+            day="paused_until",
+            text=Value(""),
+            key="person__uuid",
+            url=_make_detail_url_builder("person"),
+            by="assessed_by",
+            covers=("care.Assessment.paused_until",),
+            **RESIDENT_COLUMNS,
+        ),
+        TaskType(
+            "care.training",
+            _("安排帮扶人培训"),
+            CARE_PERMISSION,
+            _select_helpers_due_training,
+            day="trained_until",
+            text=Value(""),
+            key="person__uuid",
+            url=_make_detail_url_builder("person", "enlist"),
+            by="added_by",
+            covers=("care.Helper.trained_until",),
+            **RESIDENT_COLUMNS,
+        ),
+        TaskType(
+            "care.ask",
+            _("回电居民"),
+            CARE_PERMISSION,
+            lambda viewer, _now: contacts.select_open_contact_requests(viewer),
+            day="asked_at",
+            due=_make_deadline_rule(1),
+            text="contact__name",
+            key="uuid",
+            url=_make_list_url_builder("asks"),
+            pile_url=partial(reverse, "care:asks"),
+            **RESIDENT_COLUMNS,
+        ),
+        TaskType(
+            "care.emergency",
+            _("复核紧急调阅"),
+            TRUST,
+            lambda viewer, _now: contacts.select_emergencies_to_review(viewer),
+            day="until",
+            text=Value(""),
+            key="uuid",
+            url=_make_detail_url_builder("opened"),
+            by="opened_by",
+            covers=("care.Emergency.until",),
+            **RESIDENT_COLUMNS,
+        ),
+    )

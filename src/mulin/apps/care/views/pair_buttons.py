@@ -1,0 +1,132 @@
+"""Handlers for the buttons on pairs and visits, shared by the pages of residents and of workers."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import datetime
+
+from django.contrib import messages
+from django.http import Http404, QueryDict
+from django.utils.translation import gettext as _
+
+from mulin.apps.care.actions import pair_ending, pair_resuming, pairing, visits
+from mulin.apps.care.actions.assessments import CARE_PERMISSION
+from mulin.apps.care.models import Pair, Visit
+from mulin.apps.care.rules.codes import DANGER, NOT_MET
+from mulin.core.gate import Viewer
+from mulin.core.people import availability
+from mulin.core.web.pages import Request
+
+
+def get_acting_side(pair: Pair, data: QueryDict, by: Viewer) -> str:
+    """Return the side of a pair that an action speaks for: the actor's own, or the one a worker chose."""
+    if by.can(CARE_PERMISSION, pair.person.place_path) and data.get("side") in {pairing.HELPER, pairing.HOME}:
+        return str(data["side"])
+    if by.person == str(pair.helper.person.uuid):
+        return pairing.HELPER
+    if by.person == str(pair.person.uuid):
+        return pairing.HOME
+    return pairing.HELPER if data.get("side") == pairing.HELPER else pairing.HOME
+
+
+def _get_visit_or_404(pair: Pair, data: QueryDict) -> Visit:
+    found = next((one for one in pair.visits.all() if str(one.uuid) == data.get("visit")), None)
+    if found is None:
+        raise Http404
+    return found
+
+
+def _handle_pair_answer(pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
+    yes = data["do"] == "yes"
+    row = pairing.answer_proposed_pair(pair=pair, side=get_acting_side(pair, data, by), yes=yes, by=by, now=now)
+    if row.state == Pair.State.ACTIVE:
+        return _("双方都愿意，从今天起结对。")
+    if yes and row.helper_yes_at and row.home_yes_at:
+        return _("双方都愿意。帮扶人现在户数满了，等原来的一户有人接了就开始。")
+    return _("记下了，还要问另一方。") if yes else _("记下了，会另外找人。")
+
+
+def _handle_end_pair(pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
+    pair_ending.end_pair(pair=pair, side=get_acting_side(pair, data, by), by=by, now=now)
+    return _("结束了。")
+
+
+def _handle_undo_pair_end(pair: Pair, _data: QueryDict, by: Viewer, now: datetime) -> str:
+    if pair_resuming.undo_pair_end(pair=pair, by=by, now=now):
+        return _("撤回了，结对照旧。已经听说结束的人，会再告诉一声。")
+    return _("撤回了，结对照旧。双方都还没有听说。")
+
+
+def _handle_begin_visit(pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
+    if not by.can(CARE_PERMISSION, pair.person.place_path):
+        raise Http404  # a helper's own word that she is there is no proof: the code at the door is
+    visits.begin_visit(visit=_get_visit_or_404(pair, data), how=Visit.How.PHONE, by=by, now=now)
+    return _("记下了：到了。")
+
+
+def _handle_end_visit(pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
+    row = visits.end_visit(visit=_get_visit_or_404(pair, data), outcome=data.get("outcome", ""), by=by, now=now)
+    return describe_danger_advice(row) or _("记下了。还要有第三个人核实。")
+
+
+def describe_danger_advice(visit: Visit) -> str:
+    """Return the advice for a helper who reports that a resident may be in danger; otherwise an empty string."""
+    if visit.outcome not in {DANGER, NOT_MET}:
+        return ""
+    return _("记下了，社工今天要去问。等不得的，请马上打 120、119 或 110，再给社区打电话。")
+
+
+def _handle_withdraw_pair(pair: Pair, _data: QueryDict, by: Viewer, now: datetime) -> str:
+    pair_ending.withdraw_proposed_pair(pair=pair, by=by, now=now)
+    return _("记下了，会另外找人。")
+
+
+def _handle_allow_pairing(pair: Pair, _data: QueryDict, by: Viewer, now: datetime) -> str:
+    pair_ending.allow_pairing_again(pair=pair, by=by, now=now)
+    return _("记下了。下一步：算一份结对方案。")
+
+
+def _handle_cancel_visit(pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
+    visits.cancel_visit(visit=_get_visit_or_404(pair, data), by=by, now=now)
+    return _("取消了。")
+
+
+def _handle_confirm_visit(pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
+    visits.confirm_or_deny_visit(visit=_get_visit_or_404(pair, data), happened=data["do"] == "so", by=by, now=now)
+    return _("记下了，谢谢。") if data["do"] == "so" else _("记下了，社工今天会来问清楚。")
+
+
+def _handle_visit_followed_up(pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
+    visits.mark_visit_followed_up(visit=_get_visit_or_404(pair, data), by=by, now=now)
+    return _("记下了：问过了。")
+
+
+BUTTONS: dict[str, Callable[[Pair, QueryDict, Viewer, datetime], str]] = {
+    "yes": _handle_pair_answer,
+    "no": _handle_pair_answer,
+    "stop": _handle_end_pair,
+    "back": _handle_undo_pair_end,
+    "withdraw": _handle_withdraw_pair,
+    "allow": _handle_allow_pairing,
+    "begin": _handle_begin_visit,
+    "end": _handle_end_visit,
+    "cancel": _handle_cancel_visit,
+    "so": _handle_confirm_visit,
+    "not-so": _handle_confirm_visit,
+    "asked": _handle_visit_followed_up,
+}
+
+
+def dispatch_pair_button(*, pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
+    """Run the handler of the submitted button and return the message to show."""
+    button = BUTTONS.get(data.get("do", ""))
+    if button is None:
+        raise Http404
+    return button(pair, data, by, now)
+
+
+def flash_visit_planned(request: Request, at: datetime) -> None:
+    """Show the message that a visit is planned, and other apps' warnings about that day."""
+    messages.success(request, _("约好了。"))
+    for said in availability.list_booking_remarks(at):
+        messages.warning(request, said)

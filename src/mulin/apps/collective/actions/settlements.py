@@ -1,0 +1,87 @@
+"""Exceptional settlements with a tenant: cancellation before the start, old arrears and rent refunds."""
+
+from __future__ import annotations
+
+from datetime import date, datetime
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.collective import queries
+from mulin.apps.collective.actions.contracts import (
+    Ground,
+    State,
+    drop_pending_amendment,
+    require_actor_not_tenant,
+    update_next_due,
+)
+from mulin.apps.collective.actions.transaction import books_transaction
+from mulin.apps.collective.board_text import format_yuan
+from mulin.apps.collective.models import REFUND, Contract
+from mulin.apps.collective.rules import law, rent
+from mulin.core.gate import Viewer
+from mulin.core.records import money
+from mulin.core.refusals import require
+
+
+def cancel_contract_before_start(
+    *, contract: Contract, on: date, why: str, by: Viewer, now: datetime, key: str = ""
+) -> None:
+    """Record that a signed contract was cancelled before it began. No rent is due and its assets are free."""
+    row = contract
+    with books_transaction(row.books, row, by=by, now=now, key=key) as held:
+        if held.is_replay:
+            return
+        require_actor_not_tenant(row, by)
+        require(row.state == State.SIGNED and on < row.starts_on, _("已经起租的合同，请用“提前终止”。"))
+        require((row.signed_on or on) <= on <= held.today, _("解除的日子要在签订以后，不能在将来。"))
+        require(row.starts_on > rent.get_public_arrears_cutoff(held.today), _("起租已经一个月以上，租金要经会议减免。"))
+        row.state, row.why, row.called_off_on, row.next_due = State.DROPPED, why, on, None
+        drop_pending_amendment(held, row, why)
+        held.save_with_entry(row, "contract_called_off", on=on.isoformat(), why=why)
+
+
+def set_old_arrears(*, contract: Contract, fen: int, why: str, by: Viewer, now: datetime, key: str = "") -> None:
+    """Set a contract's arrears from the old books. After a week, lowering them needs a remission."""
+    row = contract
+    with books_transaction(row.books, row, by=by, now=now, key=key) as held:
+        if held.is_replay:
+            return
+        require_actor_not_tenant(row, by)
+        require(row.earns and row.ground == Ground.BEFORE, _("只有建账以前签的合同才有旧欠。"))
+        require(queries.get_arrears_due_date(row) < held.today, _("租金已经交到今天以后，不会还有欠租。请核对。"))
+        require(fen != row.arrears, _("和原来的一样，没有改。"))
+        was, row.arrears, row.arrears_on = row.arrears, fen, row.arrears_on or held.today
+        fresh = (held.today - row.arrears_on).days <= law.MISTAKE_DAYS
+        require(fen > was or fresh, _("旧欠登记已经超过一周，要少收须经会议减免。"))
+        update_next_due(row, queries.get_rent_paid(row))
+        held.save_with_entry(row, "arrears_set", was=was, fen=fen, why=why)
+
+
+def refund_rent(
+    *,
+    contract: Contract,
+    fen: int,
+    on: date,
+    why: str,
+    by: Viewer,
+    now: datetime,
+    receipt: bytes | None = None,
+    key: str = "",
+) -> None:
+    """Record a refund of overpaid rent, latest period first. Rent that is still due cannot be refunded."""
+    with books_transaction(contract.books, contract, by=by, now=now, key=key) as held:
+        if held.is_replay:
+            return
+        require_actor_not_tenant(contract, by)
+        over = rent.list_overpayments(queries.list_contract_instalments(contract), queries.get_rent_paid(contract))
+        most = sum(one.fen for one in over)
+        require(
+            0 < fen <= most, _("多交的只有 %(most)s。该交的租金要少收，须经会议减免。") % {"most": format_yuan(most)}
+        )
+        sums = [
+            money.MoneyLineInput(
+                REFUND, one.fen, on, incoming=False, what=why, about=one.day.isoformat(), receipt=receipt
+            )
+            for one in rent.allocate_to_instalments(reversed(over), fen)
+        ]
+        money.record_money_lines(contract.thread, sums, by=by, now=now)

@@ -1,0 +1,291 @@
+"""Text formatting of a collective's board, shared by the web page and the printed statement."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import date
+from functools import lru_cache
+from typing import Any
+
+from django.utils.translation import get_language, gettext_lazy, ngettext
+from django.utils.translation import gettext as _
+
+from mulin.apps.collective.models import KINDS, Asset, Contract, Payout, Portion
+from mulin.apps.collective.rules import rent
+from mulin.core.parsing import amounts
+
+BoardData = dict[str, Any]
+Pairs = list[tuple[str, str]]
+Ground = Contract.Ground
+MONTHS, FOUND = dict(Contract.MONTHS), {one.value: one.label for one in Contract.Found}
+_ENGLISH = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
+_PAYOUTS = {
+    "draft": gettext_lazy("%(title)s：打算%(day)s分给成员 %(sum)s，还要开会决定。"),
+    "decided": gettext_lazy("%(title)s：定了，%(day)s分给成员 %(sum)s。"),
+    "partly": gettext_lazy("%(title)s：已经分给成员 %(sum)s，还有 %(unpaid)s 没有发。"),
+    "paid": gettext_lazy("%(title)s：%(day)s已经分给成员 %(sum)s。"),
+}
+
+
+@lru_cache(maxsize=1024)
+def _format_date_in_language(value: date | str, language: str) -> str:
+    on = date.fromisoformat(value) if isinstance(value, str) else value
+    return f"{on.day} {_ENGLISH[on.month - 1]} {on.year}" if language == "en" else f"{on.year}年{on.month}月{on.day}日"
+
+
+def format_full_date(value: date | str) -> str:
+    """Format a date with its year, since contracts run for many years."""
+    return _format_date_in_language(value, get_language())
+
+
+def format_date_range(first: date | str, last: date | str) -> str:
+    return _("%(first)s至%(last)s") % {"first": format_full_date(first), "last": format_full_date(last)}
+
+
+def format_yuan(fen: int) -> str:
+    """Format an amount of fen as yuan, always with two decimals."""
+    return _("%(n)s 元") % {"n": f"{'−' if fen < 0 else ''}{abs(fen) // 100:,}.{abs(fen) % 100:02d}"}
+
+
+def format_area(hundredths: int) -> str:
+    """Format an area in square metres and in mu; zero gives an empty string."""
+    facts = {
+        "metres": amounts.format_hundredths(hundredths),
+        "mu": amounts.format_hundredths(rent.divide_half_up(hundredths * 3, 2000)),
+    }
+    return _("%(metres)s 平方米（%(mu)s 亩）") % facts if hundredths else ""
+
+
+def format_shares(hundredths: int) -> str:
+    """Format hundredths of a share as a number of shares."""
+    return _("%(n)s 股") % {"n": amounts.format_hundredths(hundredths)}
+
+
+@dataclass(frozen=True)
+class LeaseDescription:
+    """A contract as display text; `warnings` are the points a reader should not miss."""
+
+    number: str
+    what: str
+    tenant: str
+    term: str
+    rent: str
+    price: str
+    paid: str
+    ground: str
+    warnings: list[str]
+
+    @property
+    def facts(self) -> Pairs:
+        """Return (label, text) pairs for the lease's non-empty fields."""
+        names = (_("谁租的"), _("租期"), _("租金"), _("贵贱"), _("交了没有"), _("谁定的"))
+        said = (self.tenant, self.term, self.rent, self.price, self.paid, self.ground)
+        return [(name, text) for name, text in zip(names, said, strict=True) if text]
+
+
+def _describe_rent(one: BoardData) -> str:
+    said = _("每年 %(sum)s，%(how)s") % {"sum": format_yuan(one["yearly"]), "how": MONTHS[one["months"]]}
+    if one["rise"]:
+        every = ngettext("，每 %(n)s 年涨 %(rise)s%%", "，每 %(n)s 年涨 %(rise)s%%", one["rise_years"])
+        rises = _("，每年涨 %(rise)s%%") if one["rise_years"] == 1 else every
+        said += rises % {"n": one["rise_years"], "rise": amounts.format_hundredths(one["rise"])}
+    if one.get("rise_fen"):
+        rises = _("，每年涨 %(sum)s") if one["rise_years"] == 1 else _("，每 %(n)s 年涨 %(sum)s")
+        said += rises % {"n": one["rise_years"], "sum": format_yuan(one["rise_fen"])}
+    if one.get("remitted"):
+        said += _("；会议减免过 %(sum)s") % {"sum": format_yuan(one["remitted"])}
+    return said
+
+
+def _describe_price_comparison(one: BoardData) -> str:
+    if one["price"] is None:
+        return ""
+    facts = {"price": format_yuan(one["price"]), "n": one["others"], "usual": format_yuan(one["usual"])}
+    if not one["others"]:
+        return _("每平方米一年 %(price)s；附近没有同类的可比") % facts
+    return _("每平方米一年 %(price)s；附近同类 %(n)s 份，中间价 %(usual)s") % facts
+
+
+def describe_untracked_rent(one: BoardData) -> str:
+    """Describe a lease's rent before tracking began; return "" if it was tracked from the start."""
+    facts = {
+        "since": format_full_date(one["counts_from"] or one["starts_on"]),
+        "sum": format_yuan(one.get("arrears", 0)),
+    }
+    if one.get("arrears"):
+        return _("%(since)s以前的没有记在这里，旧账转来欠租 %(sum)s") % facts
+    if one["counts_from"] > one["starts_on"]:
+        return _("%(since)s以前的没有记在这里，交没交清要查旧账") % facts
+    return ""
+
+
+def _describe_payment_status(one: BoardData) -> str:
+    by, earlier = rent.get_public_arrears_cutoff(date.fromisoformat(one["day"])), describe_untracked_rent(one)
+    facts = {"day": format_full_date(by), "owed": format_yuan(one["owed"]), "paid": format_yuan(one["paid"])}
+    if one["owed"]:
+        said = _("欠 %(owed)s（算到%(day)s）") % facts
+    elif earlier:
+        said = _("以后的没有逾期一个月的")
+        return _("%(one)s；%(other)s") % {"one": earlier, "other": said}
+    elif one["paid"]:
+        said = _("到%(day)s该交的都交了") % facts
+    else:
+        said = _("还没有收到过，也没有逾期一个月的")
+    return _("%(one)s；%(other)s") % {"one": said, "other": earlier} if earlier else said
+
+
+def _describe_legal_basis(one: BoardData) -> str:
+    if one["ground"] == Ground.MINUTES:
+        return _("小额合同，凭纪要：%(minutes)s") % one
+    if one["ground"] != Ground.RESOLUTION:
+        return str(Ground(one["ground"]).label)
+    return _("会议 %(meeting)s，决议 %(resolution)s") % one if one["resolution"] else _("还没有生效的决议")
+
+
+def _describe_contract_state(one: BoardData) -> str:
+    """Describe a contract's state and reason; statements frozen by older releases have no reason."""
+    state = _("起租前解除了") if one.get("called_off_on") else str(Contract.State(one["state"]).label)
+    return " · ".join(filter(None, (state, one.get("why"))))
+
+
+def _list_lease_warnings(one: BoardData) -> Iterator[str]:
+    if one["state"] != Contract.State.SIGNED:
+        yield _describe_contract_state(one)
+    if one["revoked"]:
+        yield _("它的决议已经撤销了。")
+    if one["owed"]:
+        yield _("欠租一个月以上。")
+    if one["price"] is not None and rent.is_underpriced(one["price"], one["usual"]):
+        said = _("租期长，租金低：单价只有附近的 %(n)s%%。") if one["long"] else _("租金低：单价只有附近的 %(n)s%%。")
+        yield said % {"n": rent.divide_half_up(100 * one["price"], one["usual"])}
+    if one["too_long"]:
+        yield _("租期超过二十年，超过的部分无效（《民法典》第 705 条）。")
+    if one["insider"]:
+        aside = one["state"] == Contract.State.SIGNED and one["ground"] != Ground.BEFORE
+        said = _("承租方是本组织任职的%(insider)s或其家人、公司。") % one
+        yield said + (_("表决时本人回避了。") if aside else "")
+
+
+def build_lease_description(one: BoardData) -> LeaseDescription:
+    """Turn a lease's board data into display text."""
+    named = (one["number"], one["what"])
+    tenant = _("%(tenant)s（%(found)s）") % {**one, "found": FOUND[one["found"]]} if one["found"] else one["tenant"]
+    term = format_date_range(one["starts_on"], one["ends_on"])
+    if one["ground"] == Ground.HOUSEHOLDS:
+        dropped = [_describe_contract_state(one)] if one["state"] == Contract.State.DROPPED else []
+        return LeaseDescription(*named, tenant, term, "", "", "", _describe_legal_basis(one), dropped)
+    paid = _describe_payment_status(one) if one["state"] == Contract.State.SIGNED else ""
+    return LeaseDescription(
+        *named,
+        tenant,
+        term,
+        _describe_rent(one),
+        _describe_price_comparison(one),
+        paid,
+        _describe_legal_basis(one),
+        list(_list_lease_warnings(one)),
+    )
+
+
+def _describe_asset_use(one: BoardData) -> str:
+    if one["missing"]:
+        return _("会计的新表上没有了，正在查")
+    if one["let"]:
+        return _("有合同")
+    if one["state"] == Asset.State.LET:
+        return _("账上写着出租，没有在期的合同")
+    return " ".join(filter(None, (str(Asset.State(one["state"]).label) if one["state"] else "", one["note"])))
+
+
+def build_asset_table(board: BoardData) -> tuple[list[str], list[list[str]]]:
+    """Return the headings and rows of the table of a group's assets."""
+    heads = [_("资产"), _("类别"), _("面积"), _("账面价值"), _("坐落"), _("使用情况"), _("保管人")]
+    kinds = {one.value: str(one.label) for one in Asset.Kind}
+    rows = [
+        [
+            one["name"],
+            kinds[one["kind"]],
+            format_area(one["area"]),
+            format_yuan(one["fen"]) if one["fen"] else "",
+            one["where"],
+            _describe_asset_use(one),
+            one["keeper"],
+        ]
+        for one in board["assets"]
+    ]
+    return heads, rows
+
+
+def list_account_totals(board: BoardData) -> Pairs:
+    """Return labelled amounts from opening to closing balance, in an order that can be added up by hand."""
+    said = [(_("原有"), format_yuan(board["opening"]))]
+    said += [(_("收：%(kind)s") % {"kind": KINDS[kind].title}, format_yuan(fen)) for kind, fen in board["came"]]
+    said += [(_("支：%(kind)s") % {"kind": KINDS[kind].title}, format_yuan(-fen)) for kind, fen in board["went"]]
+    said.append((_("还剩"), format_yuan(board["closing"])))
+    if "leases" in board:
+        said.append((_("另有欠租（一个月以上的）"), format_yuan(sum(one["owed"] for one in board["leases"]))))
+    return said
+
+
+def describe_recent_payouts(board: BoardData) -> Pairs:
+    """Return a reference number and a sentence for each recent payout on a board."""
+    found = []
+    for one in board["payouts"]:
+        unpaid = one.get("unpaid", 0)
+        facts = {
+            **one,
+            "day": format_full_date(one["day"]),
+            "sum": format_yuan(one["fen"] - unpaid),
+            "unpaid": format_yuan(unpaid),
+        }
+        found.append((one["number"], _PAYOUTS["partly" if unpaid else one["state"]] % facts))
+    return found
+
+
+def describe_payout_plan(row: Payout) -> Pairs:
+    """Return labelled lines for a payout plan: the total, the reserves and the amount left for members."""
+    return [
+        (_("土地补偿费") if row.source else _("可分配的收益"), format_yuan(row.fen)),
+        (_("先提公积金"), format_yuan(-row.reserve)),
+        (_("先提公益金"), format_yuan(-row.welfare)),
+        *([(_("集体股分得，留在账上"), format_yuan(-row.retained))] if row.retained else []),
+        (_("分给成员"), format_yuan(row.payable)),
+        *([(_("还没有发"), format_yuan(row.unpaid))] if row.unpaid else []),
+        (_("发放的日子"), format_full_date(row.pay_on)),
+    ]
+
+
+def _format_exact_share(fen: int, part: int, whole: int) -> str:
+    """Format a proportional amount in yuan to six places, truncated as a pocket calculator would."""
+    millionths, rest = divmod(fen * part * 10_000, whole)
+    return _("%(n)s 元") % {"n": f"{millionths // 10**6:,}.{millionths % 10**6:06d}{'…' if rest else ''}"}
+
+
+def describe_payout_arithmetic(row: Payout) -> Pairs:
+    """Return labelled lines showing how a payout's portions add up, without any individual's portion."""
+    facts = {
+        "sum": format_yuan(row.shared),
+        "shares": format_shares(row.shares),
+        "each": _format_exact_share(row.shared, 100, row.shares),
+    }
+    return [
+        (_("按哪一天的份额"), format_full_date(row.decided_on or row.pay_on)),
+        (_("成员人数"), f"{row.members:,}"),
+        (_("每股"), "{sum} ÷ {shares} = {each}".format(**facts)),
+        (_("各人舍去不足一分的，加起来"), format_yuan(row.shared - row.odd)),
+        (_("余下的，给舍去最多的人每人一分"), format_yuan(row.odd)),
+        (_("合计"), format_yuan(row.shared)),
+    ]
+
+
+def describe_member_portion(one: Portion, row: Payout) -> str:
+    """Return the calculation of one member's portion, in a form that a pocket calculator can check."""
+    facts = {
+        "sum": format_yuan(row.shared),
+        "own": format_shares(one.stake.shares),
+        "all": format_shares(row.shares),
+        "exact": _format_exact_share(row.shared, one.stake.shares, row.shares),
+        "gets": format_yuan(one.fen),
+    }
+    return _("%(sum)s × %(own)s ÷ %(all)s = %(exact)s，实得 %(gets)s") % facts

@@ -1,0 +1,157 @@
+"""Tasks of a collective's bookkeeper."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import date, datetime, timedelta
+from typing import Any
+
+from django.db.models import BigIntegerField, Exists, OuterRef, QuerySet, Subquery, TextField, Value
+from django.db.models.functions import Cast, Coalesce, Concat
+from django.urls import reverse
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.collective import queries
+from mulin.apps.collective.models import OPENING, Asset, Books, Contract, LocalRule, Payout, Statement
+from mulin.apps.collective.policies import KEEPER_PERMISSION
+from mulin.apps.collective.rules import law
+from mulin.core.gate import Viewer
+from mulin.core.records import tasks
+from mulin.core.records.days import to_local_date
+from mulin.core.records.models import Money
+
+WEEK = timedelta(days=7)
+
+
+def _list_managed_contracts(viewer: Viewer) -> QuerySet[Contract]:
+    return Contract.objects.filter(viewer.build_scope_filter(KEEPER_PERMISSION))
+
+
+def _list_books_due_for_posting(viewer: Viewer, now: datetime) -> QuerySet[Books]:
+    return Books.objects.filter(viewer.build_scope_filter(KEEPER_PERMISSION), next_on__lt=to_local_date(now))
+
+
+def _list_books_with_missing_assets(viewer: Viewer, _now: datetime) -> QuerySet[Books]:
+    lacking = Asset.objects.filter(books=OuterRef("pk"), missing_on__isnull=False).order_by("missing_on")
+    rows = Books.objects.filter(viewer.build_scope_filter(KEEPER_PERMISSION), Exists(lacking))
+    return rows.alias(since=Subquery(lacking.values("missing_on")[:1]))
+
+
+def _build_local_rule_subquery(name: str) -> Coalesce:
+    """Return an expression for a field of the local rule in force on a money line's date."""
+    begun = LocalRule.objects.filter(starts_on__lte=OuterRef("day")).order_by("-starts_on", "-pk")
+    return Coalesce(Subquery(begun.values(name)[:1]), getattr(LocalRule(), name), output_field=BigIntegerField())
+
+
+def _list_unposted_large_sums(viewer: Viewer, _now: datetime) -> QuerySet[Money]:
+    """Return the large money lines that no posted statement covers, with the task key `days:number`."""
+    same, day = {"thread__holder_ref": OuterRef("thread__holder_ref")}, OuterRef("day")
+    posted = Statement.objects.filter(first__lte=day, last__gte=day, upto__gte=OuterRef("pk"), **same)
+    rows = Money.objects.filter(
+        viewer.build_scope_filter(KEEPER_PERMISSION, "thread__place_path"), thread__kind__in=queries.THREADS
+    )
+    rows = rows.filter(fen__gte=_build_local_rule_subquery("large_fen"), countered_by=None).exclude(kind=OPENING)
+    number = Subquery(Books.objects.filter(**same).values("thread__number")[:1])
+    task = Concat(
+        Cast(_build_local_rule_subquery("large_days"), TextField()), Value(":"), number, output_field=TextField()
+    )
+    return rows.exclude(Exists(posted.filter(posted_on__isnull=False))).alias(task=task)
+
+
+def _apply_posting_deadline(task: tasks.Task, _today: date) -> tasks.Task:
+    days, _colon, number = task.key.partition(":")
+    return replace(task, key=number, due=task.due + timedelta(days=int(days)))
+
+
+def _build_task_type(name: str, title: Any, page: str, query: str = "", **more: Any) -> tasks.TaskType:
+    more.setdefault("key", "thread__number")
+    return tasks.TaskType(
+        name=f"collective.{name}",
+        title=title,
+        verb=KEEPER_PERMISSION,
+        icon="piggy-bank",
+        url=lambda number: reverse(f"collective:{page}", args=[number]) + query,
+        **more,
+    )
+
+
+def register_tasks() -> None:
+    tasks.register(
+        _build_task_type(
+            "rent",
+            _("催收租金"),
+            "contract",
+            "?do=rent",
+            rows=lambda viewer, now: _list_managed_contracts(viewer).filter(next_due__lte=to_local_date(now)),
+            day="next_due",
+            text="what",
+            whom="tenant",
+            covers=("collective.Contract.next_due",),
+        ),
+        _build_task_type(
+            "ending",
+            _("处理到期合同"),
+            "contract",
+            rows=lambda viewer, now: queries.filter_expiring_leases(
+                _list_managed_contracts(viewer), to_local_date(now)
+            ),
+            day="ends_on",
+            whom="tenant",
+            text="what",
+        ),
+        _build_task_type(
+            "signing",
+            _("签订合同"),
+            "contract",
+            "?do=sign",
+            rows=lambda viewer, _now: _list_managed_contracts(viewer).filter(state="draft", in_force_on__isnull=False),
+            day="starts_on",
+            whom="tenant",
+            text="what",
+        ),
+        _build_task_type(
+            "paying",
+            _("发放收益"),
+            "payout",
+            "?do=pay",
+            rows=lambda viewer, _now: Payout.objects.filter(
+                viewer.scope(KEEPER_PERMISSION, "books__place_path"), state="decided"
+            ),
+            day="pay_on",
+            text="title",
+            place="books__place_path",
+        ),
+        _build_task_type(
+            "account",
+            _("公布上期账目"),
+            "desk",
+            "?do=account",
+            rows=_list_books_due_for_posting,
+            day="next_on",
+            due=lambda last: last + timedelta(days=law.POSTING_DAYS),
+            text="group__name",
+            covers=("collective.Books.next_on",),
+        ),
+        _build_task_type(
+            "large",
+            _("公布大额收支"),
+            "desk",
+            "?do=account",
+            rows=_list_unposted_large_sums,
+            day="day",
+            text="what",
+            key="task",
+            refine=_apply_posting_deadline,
+            place="thread__place_path",
+        ),
+        _build_task_type(
+            "missing",
+            _("核实资产去向"),
+            "desk",
+            "?do=state&missing=1",
+            rows=_list_books_with_missing_assets,
+            day="since",
+            due=lambda since: since + WEEK,
+            text="group__name",
+        ),
+    )

@@ -1,0 +1,85 @@
+"""Locking an activity for an action, and the notification helpers that the actions share."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from datetime import datetime
+
+from django.db.models import QuerySet
+from django.http import Http404
+
+from mulin.apps.culture import policies
+from mulin.apps.culture.models import Activity, Occasion
+from mulin.core.gate import Viewer
+from mulin.core.notifications import private_notices
+from mulin.core.people.models import Person
+from mulin.core.publications import news
+from mulin.core.records.days import ZONE, to_local_date
+from mulin.core.records.locking import lock_row_or_404
+from mulin.core.records.transaction import ActionTransaction, action_transaction
+from mulin.core.records.writing import RegisterWriter
+
+THREAD = "activity"
+PLANNED, CANCELLED, REPORTED = "planned", "cancelled", "reported"
+
+
+@dataclass
+class ActivityTransaction(ActionTransaction):
+    """A locked activity."""
+
+    activity: Activity
+
+    @property
+    def actor_is_organiser(self) -> bool:
+        """Return whether the actor runs the activity."""
+        return policies.may_run_activity(self.writer.by, self.activity, to_local_date(self.writer.now))
+
+    def get_occasion(self, order: int) -> Occasion:
+        """Return the activity's occasion with this number, or raise 404."""
+        found = next(iter(self.activity.occasions.filter(order=order)), None)
+        if found is None:
+            raise Http404
+        return found
+
+    def list_upcoming_occasions(self) -> QuerySet[Occasion]:
+        """Return the activity's occasions that are neither cancelled nor over."""
+        return self.activity.occasions.filter(cancelled=False, ends_at__gt=self.writer.now)
+
+    def notify_people(self, notes: Iterable[tuple[Person | None, str, str]]) -> None:
+        """Notify each person once per reference, through the channel that the person chose."""
+        wanted = {
+            (person.pk, about): private_notices.PersonalNote(person, about, f"“{self.activity.title}”：{text}")
+            for person, about, text in notes
+            if person is not None
+        }
+        if wanted:
+            private_notices.queue_personal_notes(list(wanted.values()), now=self.writer.now, by=self.writer.by)
+
+
+@contextmanager
+def activity_transaction(
+    number: str, *, by: Viewer, now: datetime, key: str = "", check_permission: bool = True
+) -> Iterator[ActivityTransaction]:
+    """Lock an activity for somebody who runs it; without `check_permission` the caller checks who may act."""
+
+    def lock(writer: RegisterWriter) -> ActivityTransaction:
+        return ActivityTransaction(writer, lock_row_or_404(Activity, "thread", "leader", thread__number=number))
+
+    def authorize(held: ActivityTransaction) -> None:
+        if not held.actor_is_organiser:
+            raise Http404
+
+    with action_transaction(lock, authorize if check_permission else None, by=by, now=now, key=key) as held:
+        yield held
+
+
+def format_leader_vacancy_key(activity: Activity) -> str:
+    """Return the key of the vacancy under which a new leader of the activity is sought."""
+    return f"leader:{activity.number}"
+
+
+def format_spoken_time(at: datetime) -> str:
+    """Format a date and time for reading out on the telephone."""
+    return news.format_chinese_datetime(at.astimezone(ZONE))

@@ -1,0 +1,102 @@
+"""Resolving a name on a sign-up list to a record: the resident whom a relative named, or a guest."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from django.db import transaction
+from django.db.models import Exists, OuterRef, Q
+
+from mulin.apps.culture.actions.locking import ActivityTransaction
+from mulin.apps.culture.models import Occasion, Presence, SignUp
+from mulin.apps.culture.queries.activities import ACTIVE
+from mulin.core.notifications import actions as notifications
+from mulin.core.notifications import direct_recipients
+from mulin.core.notifications.models import Notification
+from mulin.core.people import guests
+from mulin.core.people import queries as people
+from mulin.core.people.guests import GuestDetails
+from mulin.core.people.models import Person
+from mulin.core.places.normalization import build_name_key
+from mulin.core.places.queries import get_community_path
+from mulin.core.records.references import find_referenced_rows
+
+Participant = Person | GuestDetails | str  # a text is a name as a neighbour wrote it
+
+
+def get_or_create_participant(who: Participant, place_path: str, now: datetime) -> Person:
+    """Return a participant's person record, creating one for a new guest."""
+    if isinstance(who, Person):
+        return who
+    name, phone = (who.name, who.phone) if isinstance(who, GuestDetails) else (who, "")
+    return guests.get_or_create_guest(name=name, phone=phone, place_path=place_path, now=now)
+
+
+def resolve_companion(who: Participant, first: Person, now: datetime) -> tuple[Person, str]:
+    """Return the record of a person who comes with `first`, and the name if only a name was given.
+
+    A name that fits one resident of their community means that resident. Any other name creates a guest,
+    and if several residents share it a worker is asked. The neighbour who typed the name learns nothing
+    about who lives there.
+    """
+    if isinstance(who, str):
+        name, resident = guests.find_named_resident(who, get_community_path(first.place_path) or first.place_path)
+        if resident is not None:
+            return resident, resident.name
+        who = GuestDetails(name)
+    person = get_or_create_participant(who, first.place_path, now)
+    return person, "" if isinstance(who, Person) else person.name
+
+
+def link_sign_up_to_resident(held: ActivityTransaction, person: Person, *, said: bool) -> str:
+    """Link a resident to the sign-up that carries only her name; return its code, or an empty string.
+
+    Unless `said` confirms that the two are one person, only a companion's row is linked, and only to the
+    sole resident of that name.
+    """
+    rows = held.activity.sign_ups.filter(Q(person=None) | Q(person__guest=True), occasion=None, state__in=ACTIVE)
+    found = [
+        row
+        for row in rows.filter(unchecked=False).select_related("person")
+        if build_name_key(row.who) == person.name_key
+    ]
+    if len(found) != 1 or held.activity.sign_ups.filter(person=person, occasion=None, state__in=ACTIVE).exists():
+        return ""
+    row, guest = found[0], found[0].person
+    namesakes = people.list_residents_by_name(person.name, get_community_path(person.place_path))
+    if not said and (row.first or (guest and guest.phone) or namesakes.count() != 1):
+        return ""
+    SignUp.objects.filter(pk=row.pk).update(person=person)
+    _reassign_attendance(row, person)
+    # A guest who has more than this row stays, and a worker is asked whether to merge her.
+    if guest is not None and not find_referenced_rows([guest], but=("notifications.Notification",)):
+        _readdress_notifications(guest, person, held.writer.now)
+        guest.delete()
+    return row.code
+
+
+def _readdress_notifications(guest: Person, person: Person, now: datetime) -> None:
+    draft = direct_recipients.build_person_addressee(person)
+    Notification.objects.filter(person=guest).update(person=person, number=draft.number, place_path=draft.place_path)
+    notifications.readdress_pending_notifications(draft, now=now)
+
+
+def _reassign_attendance(row: SignUp, person: Person) -> None:
+    there = Presence.objects.filter(occasion=OuterRef("occasion"), person=person)
+    Presence.objects.filter(~Exists(there), sign_up=row).update(person=person)
+
+
+def create_guests_for_bare_names(*, now: datetime) -> None:
+    """Create guest records for name-only sign-ups to coming activities, so that they get notifications.
+
+    Older versions stored such sign-ups. The periodic tick calls this.
+    """
+    ahead = Occasion.objects.filter(activity=OuterRef("activity"), cancelled=False, ends_at__gt=now)
+    bare = SignUp.objects.filter(Exists(ahead), person=None, state__in=ACTIVE).exclude(name="")
+    for row in bare.select_related("activity").order_by("pk"):
+        with transaction.atomic():
+            # Check again under the lock: the row may have changed since the list was read.
+            if SignUp.objects.select_for_update().filter(pk=row.pk, person=None, name=row.name).exists():
+                guest = get_or_create_participant(row.name, row.activity.place_path, now)
+                SignUp.objects.filter(pk=row.pk).update(person=guest)
+                _reassign_attendance(row, guest)

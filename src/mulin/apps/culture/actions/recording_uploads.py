@@ -1,0 +1,200 @@
+"""Chunked upload of a lesson's recording, the jobs that check or convert it, and copying it to the proxy."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import datetime, timedelta
+from functools import partial
+from itertools import chain
+from pathlib import Path
+
+from django.db import transaction
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.culture import ffmpeg, recording_storage, upload_parts
+from mulin.apps.culture.actions import lessons
+from mulin.apps.culture.models import Lesson, Upload
+from mulin.apps.culture.rules import recordings
+from mulin.core import jobs, storage
+from mulin.core.db import servers
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.jobs.work import ForAnotherServer, JobRun
+from mulin.core.records.locking import lock_row
+from mulin.core.refusals import require
+
+CONVERT = "culture.convert"
+MAX_GIGABYTES = 4
+CHUNK_BYTES = 2 * 2**20  # what a browser sends at once: little is lost when a phone's connection breaks
+SPARE_DISK_BYTES = 2**30  # a film never takes the last of the disk from the database
+UPLOAD_EXPIRY = timedelta(days=7)
+Problem = Lesson.Problem
+
+
+def receive_upload_chunk(
+    *, number: str, size: int, mark: str, offset: int, data: Iterable[bytes], by: Viewer, now: datetime
+) -> int:
+    """Append a chunk to an upload; return the bytes received so far, which is where the sender resumes.
+
+    A chunk is added only if it begins where the file ends, so a repeated or empty chunk changes nothing.
+    The first chunk of another file replaces the unfinished upload.
+    """
+    require(size > 0, _("这个文件是空的。"))
+    require(size <= MAX_GIGABYTES * 2**30, _("文件太大了，最多 %(n)s GB。请分成几课。") % {"n": MAX_GIGABYTES})
+    pieces = iter(data)
+    first = next(pieces, b"")
+    with transaction.atomic():
+        lesson = lessons.lock_draft_for_editing(number, by)
+        upload = Upload.objects.filter(lesson=lesson, size=size, mark=mark).first()
+        if upload is None:
+            if offset or not first:
+                return 0
+            upload = _start_upload(lesson, size, mark, first, now)
+        if upload.whole:
+            return size
+        if first and offset == upload_parts.count_received_bytes(upload.uuid):
+            upload_parts.append_chunks(upload.uuid, chain([first], pieces), offset=offset, size=size)
+        have = upload_parts.count_received_bytes(upload.uuid)
+        upload.whole, upload.touched_at = have == size, now
+        upload.save()
+        lesson.save()
+        if upload.whole:
+            jobs.enqueue_job(CONVERT, by=by, now=now, facts={"upload": str(upload.uuid), "step": 0})
+    return have
+
+
+def _start_upload(lesson: Lesson, size: int, mark: str, head: bytes, now: datetime) -> Upload:
+    kind = recordings.detect_container_format(head)
+    require(kind, _("这不是录像，也不是录音。请另选一个文件。"))
+    require(kind != recordings.OTHER or ffmpeg.is_ffmpeg_installed(), Problem.FORMAT.label)
+    require(
+        upload_parts.count_free_bytes() > 3 * size + SPARE_DISK_BYTES, _("磁盘上放不下这个文件。请告诉管系统的人。")
+    )
+    lessons.discard_lesson_uploads(lesson)
+    lesson.problem = ""
+    return Upload.objects.create(lesson=lesson, size=size, mark=mark, touched_at=now)
+
+
+def _store_without_conversion(source: Path) -> dict[str, str]:
+    """Store a playable upload without ffmpeg; return the lesson's new field values, or the problem found."""
+    with source.open("r+b") as file:
+        kind = recordings.detect_container_format(file.read(16))
+        if kind == recordings.MP3:
+            return {"sound": recording_storage.store_recording(source, "mp3")}
+        found = (
+            recordings.read_mp4_codecs(file)
+            if kind == recordings.MP4
+            else recordings.Mp4Codecs(frozenset(), frozenset())
+        )
+        if found.film & recordings.HEVC:
+            return {"problem": Problem.HEVC}
+        if not found.film & recordings.PLAYABLE or (found.sound and b"mp4a" not in found.sound):
+            return {"problem": Problem.FORMAT}
+        recordings.blank_mp4_metadata(file)
+    return {"film": recording_storage.store_recording(source, "mp4")}
+
+
+def _has_video_track(path: Path) -> bool:
+    with path.open("rb") as file:
+        return bool(recordings.read_mp4_codecs(file).film)
+
+
+def _run_conversion_step(upload: Upload, step: int) -> dict[str, str] | None:
+    """Run one ffmpeg step of an upload: a video segment, the audio, or the final join.
+
+    The last step returns the lesson's new field values; the others return None.
+    """
+    part = partial(upload_parts.get_part_path, upload.uuid)
+    found = ffmpeg.probe_recording(part())
+    upload.done, upload.steps = step + 1, found.spans + 2
+    if step < found.spans:
+        ffmpeg.convert_video_segment(part(), part(str(step)), step, last=step == found.spans - 1)
+        upload_parts.store_step_result(upload.uuid, str(step))
+        return None
+    if step == found.spans:
+        if found.sound:
+            ffmpeg.convert_audio_to_mp3(part(), part("sound"))
+            upload_parts.store_step_result(upload.uuid, "sound")
+        return None
+    fetch = partial(upload_parts.fetch_step_result, upload.uuid)
+    got = {"sound": recording_storage.store_recording(fetch("sound"), "mp3")} if found.sound else {}
+    if spans := [part(str(one)) for one in range(found.spans) if _has_video_track(fetch(str(one)))]:
+        part("film").unlink(missing_ok=True)  # a run that was killed may have linked it already
+        ffmpeg.join_video_segments(spans, part(), part("list"), part("film"))
+        got["film"] = recording_storage.store_recording(part("film"), "mp4")
+    return got or {"problem": Problem.BROKEN}
+
+
+def _run_conversion_job(work: JobRun) -> None:
+    """Run one conversion step as a job and queue the next.
+
+    Each step is a job of its own so that scheduled work and messages can run in between.
+    """
+    step = work.facts["step"]
+    upload = Upload.objects.filter(uuid=work.facts["upload"], done=step).first()
+    if upload is None:
+        return
+    with work.held():
+        try:
+            source = upload_parts.fetch_upload_source(upload.uuid, upload.size)
+            got = (
+                _run_conversion_step(upload, step)
+                if ffmpeg.is_ffmpeg_installed()
+                else _store_without_conversion(source)
+            )
+        except (recordings.Broken, FileNotFoundError):
+            got = {"problem": Problem.BROKEN}
+    with work.step():
+        # The lesson is locked only now, after the slow conversion, so the upload may be gone by this time.
+        lesson, now = lock_row(Lesson, pk=upload.lesson_id), work.now()
+        there = Upload.objects.filter(pk=upload.pk).update(done=upload.done, steps=upload.steps, touched_at=now)
+        if lesson is None or not there:  # given up meanwhile; the sweep takes what is left
+            return
+        if got is None:
+            jobs.enqueue_job(CONVERT, by=SYSTEM, now=now, facts={**work.facts, "step": step + 1})
+            return
+        transaction.on_commit(partial(lessons.delete_unused_recordings, lesson.film, lesson.sound), robust=True)
+        Lesson.objects.filter(pk=lesson.pk).update(**got)
+        lessons.discard_lesson_uploads(lesson)
+
+
+def _run_proxy_copy_job(work: JobRun) -> None:
+    """Copy published recordings into the folder of this server's proxy.
+
+    Each server fills its own folder. A job meant for another server is left to it for an hour and then
+    dropped; that server asks again itself.
+    """
+    if work.facts.get("server", servers.get_server_id()) != servers.get_server_id():
+        if work.now() - work.job.asked_at < timedelta(hours=1):
+            raise ForAnotherServer
+        return
+    with work.held():
+        recording_storage.copy_recordings_to_proxy(lessons.list_recording_names(published=True))
+    lessons.withdraw_unpublished_recordings()
+
+
+def sweep_recordings(*, now: datetime) -> None:
+    """Delete abandoned uploads and stray files, and bring the proxy's folder up to date, also after a restore."""
+    names = lessons.list_recording_names(published=True) if recording_storage.get_proxy_folder() else set()
+    recording_storage.prune_proxy_folder(names)  # first: it needs no store
+    files = storage.list_files(recording_storage.get_recording_storage_name(""))
+    if files or upload_parts.get_working_folder().is_dir():
+        Upload.objects.filter(touched_at__lt=now - UPLOAD_EXPIRY).delete()
+        waiting = {uuid.hex for uuid in Upload.objects.values_list("uuid", flat=True)}
+        upload_parts.clear_working_folder(waiting)
+        recording_storage.remove_stray_files(
+            files, waiting | lessons.list_recording_names(published=False), now - timedelta(hours=1)
+        )
+    if missing := [
+        name
+        for name in names
+        if not recording_storage.get_recording_url(name) and recording_storage.get_recording_size(name)
+    ]:
+        server = servers.get_server_id()
+        key = f"{lessons.OFFER}:{now:%Y-%m-%dT%H}:{server}:{min(missing)[:16]}"
+        jobs.enqueue_job(lessons.OFFER, by=SYSTEM, now=now, key=key, facts={"server": server})
+
+
+def register_recording_jobs() -> None:
+    jobs.register(CONVERT, _run_conversion_job, title=gettext_lazy("转换空中课堂的录像和录音"))
+    jobs.register(lessons.OFFER, _run_proxy_copy_job, title=gettext_lazy("把空中课堂的录像放到网上"))

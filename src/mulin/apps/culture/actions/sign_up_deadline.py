@@ -1,0 +1,74 @@
+"""Changing an activity's sign-up deadline, by hand or because its first date was brought forward."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+
+from django.db.models import Min
+from django.utils.translation import gettext as _
+
+from mulin.apps.culture.actions import lottery
+from mulin.apps.culture.actions.locking import ActivityTransaction, activity_transaction, format_spoken_time
+from mulin.apps.culture.models import Activity
+from mulin.apps.culture.rules import sign_up_period
+from mulin.core.gate import Viewer
+from mulin.core.notifications import private_notices
+from mulin.core.notifications.template_fields import ShortMessage, format_brief_time
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.records.writing import format_chain_timestamp
+from mulin.core.refusals import require
+
+MINIMUM_NOTICE = timedelta(hours=1)
+
+
+def _store_deadline(held: ActivityTransaction, closes_at: datetime) -> None:
+    activity = held.activity
+    activity.closes_at = activity.look_at = closes_at
+    activity.save(update_fields=["closes_at", "look_at"])
+    held.writer.add_entry(activity.thread, "sign_up_end_moved", {"closes": format_chain_timestamp(closes_at)})
+
+
+def bring_deadline_forward(held: ActivityTransaction, starts: datetime) -> None:
+    """Move the sign-up deadline to before a new first date, if enough time is left."""
+    activity, now = held.activity, held.writer.now
+    if activity.stage != Activity.Stage.OPEN or not activity.closes_at:
+        return
+    if to_local_date(starts) <= to_local_date(activity.closes_at):
+        last_hour = start_of_day(to_local_date(starts)) - MINIMUM_NOTICE
+        closes_at = sign_up_period.compute_default_deadline(starts, now) or last_hour
+        if closes_at >= now + MINIMUM_NOTICE:
+            _store_deadline(held, closes_at)
+
+
+def change_sign_up_deadline(*, number: str, closes_at: datetime, by: Viewer, now: datetime, key: str = "") -> None:
+    """Move an activity's sign-up deadline and notify the people who have signed up.
+
+    A closed list stays closed, because its hash is in the register.
+    """
+    with activity_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
+            return
+        activity = held.activity
+        lottery.advance_lottery(held)
+        require(activity.stage == Activity.Stage.OPEN, _("报名已经截止，截止时间不能再改。后来的人仍然可以报名候补。"))
+        if closes_at == activity.closes_at:
+            return
+        require(closes_at >= now + MINIMUM_NOTICE, _("报名截止的时间已经过了，或者不到一小时。请往后定。"))
+        first = activity.occasions.filter(cancelled=False).aggregate(at=Min("starts_at"))["at"]
+        require(first, _("这个活动已经办完或者取消了。"))
+        # The draw takes place in the night after the deadline, so the first date must be on a later day.
+        require(
+            to_local_date(closes_at) < to_local_date(first), _("报名最晚要在头一次的前一天截止：签是截止那天夜里抽的。")
+        )
+        _store_deadline(held, closes_at)
+        entered = activity.sign_ups.filter(state=lottery.State.ENTERED).select_related("person").order_by("pk")
+        title = activity.title
+        text = f"“{title}”：报名改到{format_spoken_time(closes_at)}截止，第二天早上出结果。"
+        short = ShortMessage(f"报名改到{format_brief_time(closes_at)}截止", title=title)
+        notes = [
+            private_notices.PersonalNote(row.person, lottery.about(row), text, short=short, until=closes_at)
+            for row in entered
+            if row.person
+        ]
+        private_notices.withdraw_pending_notes([note.about for note in notes], now=now)
+        private_notices.queue_personal_notes(notes, now=now, by=by)

@@ -1,0 +1,120 @@
+"""Helpers shared by an activity's management pages: workbench actions, links, tabs and history."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from functools import partial
+from typing import Any
+
+from django.urls import reverse
+from django.utils.translation import gettext_lazy as _
+from django.utils.translation import pgettext_lazy
+
+from mulin.apps.culture import entry_text
+from mulin.apps.culture.actions.cardless_review import may_check_sign_ups
+from mulin.apps.culture.forms.step_form import ActivityActionForm
+from mulin.apps.culture.models import Activity, Occasion
+from mulin.apps.culture.policies import RUN_PERMISSION
+from mulin.apps.culture.queries.activities import ActivityDetails
+from mulin.apps.culture.queries.cardless_review import list_unchecked_sign_ups
+from mulin.core.records.writing import EntryData
+from mulin.core.web.pages import Request
+from mulin.core.workbench import Action, Cell, Link, TimelineItem
+from mulin.core.workbench.action_pages import Text
+from mulin.core.workbench.register_history import build_register_timeline
+
+WAITING, DOING, DONE, ENDED = "state state--waiting", "state state--doing", "state state--done", "state"
+ENTRIES = {
+    "activity_announced": (pgettext_lazy("history", "发布活动"), "megaphone"),
+    "activity_described": (pgettext_lazy("history", "编辑活动介绍"), "pencil-line"),
+    "occasions_added": (pgettext_lazy("history", "新增场次"), "plus"),
+    "occasion_moved": (pgettext_lazy("history", "调整场次"), "calendar-days"),
+    "occasion_cancelled": (pgettext_lazy("history", "取消场次"), "circle-x"),
+    "places_changed": (pgettext_lazy("history", "调整名额"), "users-round"),
+    "sign_up_end_moved": (pgettext_lazy("history", "调整报名截止时间"), "clock"),
+    "sign_up_closed": (pgettext_lazy("history", "报名截止"), "lock"),
+    "places_drawn": (_("抽签"), "ticket"),
+    "draw_posted": (pgettext_lazy("history", "张贴抽签结果"), "megaphone"),
+    "roll_taken": (pgettext_lazy("history", "录入点名册"), "list-checks"),
+    "activity_reported": (pgettext_lazy("history", "填写活动总结"), "file-text"),
+}
+
+
+def build_activity_state_cell(row: Activity, *, over: bool) -> Cell:
+    """Build the table cell that shows an activity's state."""
+    if row.thread.state == "cancelled":
+        return Cell(_("已取消"), style=ENDED)
+    if over:
+        return Cell(_("已结束"), style=DONE)
+    waiting: dict[str, Text] = {Activity.Stage.OPEN: _("报名中"), Activity.Stage.CLOSED: _("待抽签")}
+    return Cell(waiting[row.stage], style=WAITING) if row.stage in waiting else Cell(_("已排期"), style=DOING)
+
+
+def list_activity_history(row: Activity, order: int | None = None) -> list[TimelineItem]:
+    """Return the timeline of an activity, or of one of its occasions."""
+
+    def describe(line: EntryData) -> str:
+        sentence = str(entry_text.ENTRY_TEXTS.get(line.verb, ""))
+        return sentence % line.payload if "%(" in sentence else ""
+
+    return build_register_timeline(
+        row.thread, ENTRIES, describe=describe, keep=lambda line: order is None or line.payload.get("order") == order
+    )
+
+
+@dataclass(frozen=True)
+class ActivityDesk:
+    """A builder of the links, actions and context of an activity's or occasion's management page."""
+
+    request: Request
+    file: ActivityDetails
+    occasion: Occasion | None = None
+
+    def url(self, name: str, *args: object, **query: object) -> str:
+        """Return the address of one of the activity's pages."""
+        return reverse(f"culture:{name}", args=[self.file.row.number, *args], query=query)
+
+    def link_paste(self) -> list[Link]:
+        """Return the link for pasting a chat list (接龙), for staff only: the preview shows addresses."""
+        url = self.url("paste_helpers", self.occasion.order) if self.occasion else self.url("paste_sign_ups")
+        return [Link(_("粘贴接龙"), url, "clipboard-list")] if self.request.viewer.can_somewhere(RUN_PERMISSION) else []
+
+    def link_check(self) -> list[Link]:
+        """Return the link to the check of cardless sign-ups, if any are waiting and the viewer may check."""
+        row = self.file.row
+        if (
+            may_check_sign_ups(self.request.viewer, row.place_path)
+            and list_unchecked_sign_ups(self.file.now).filter(activity=row).exists()
+        ):
+            return [Link(_("核对扫码报名"), self.url("check_sign_ups"), "shield-check")]
+        return []
+
+    def build_action(
+        self,
+        label: Text,
+        form: type[ActivityActionForm],
+        step: Callable[..., Any],
+        *,
+        then: Callable[[Any], str] = lambda _result: "",
+        **options: Any,
+    ) -> Action:
+        """Build a workbench action from a form and its function; `then` maps the result to the next URL."""
+        file, viewer = self.file, self.request.viewer
+
+        def run(sent: ActivityActionForm) -> str:
+            return then(step(**{"number": file.row.number, "by": viewer, "now": file.now} | sent.arguments()))
+
+        return Action(label, run, partial(form, file=file, viewer=viewer, occasion=self.occasion), **options)
+
+    @property
+    def parent(self) -> Link:
+        """Return the link to the activity's management page, the parent of its lists."""
+        return Link(self.file.row.title, self.url("keep"))
+
+    def build_context(self, section: str = "") -> dict[str, Any]:
+        """Return the context of the activity's templates; tabs appear only with sign-ups or shifts."""
+        row, labels = self.file.row, {"keep": _("概况"), "sign_ups": _("报名名单"), "helpers": _("帮手名单")}
+        shown = {"keep": True, "sign_ups": row.traits.signs_up, "helpers": self.file.wants_helpers}
+        sections = [(label, self.url(name), name == section) for name, label in labels.items() if shown[name]]
+        return {"file": self.file, "row": row, "sections": sections if len(sections) > 1 else []}

@@ -1,0 +1,69 @@
+"""The page on which a worker identifies the people who signed up without a card (核对扫码报名)."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from django.contrib import messages
+from django.http import Http404, HttpResponse
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
+
+from mulin.apps.culture.actions import cardless_review
+from mulin.apps.culture.forms.cardless import CheckSignUpsForm
+from mulin.apps.culture.policies import RUN_PERMISSION
+from mulin.apps.culture.queries import activities
+from mulin.apps.culture.queries import cardless_review as cardless_review_queries
+from mulin.core import gate
+from mulin.core.people.access_log import log_person_access
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import Action, ActionSubject, Link, serve_action
+
+MOST_ROWS = 100
+
+
+@declare_page_access(verb=RUN_PERMISSION, post=True)
+def check_sign_ups(request: Request, number: str) -> HttpResponse:
+    """List the unchecked sign-ups of an activity and its shifts, each with the residents it may match."""
+    viewer, now = request.viewer, timezone.now()
+    row = activities.get_activity_or_404(number, viewer, now, "run").row
+    if not cardless_review.may_check_sign_ups(viewer, row.place_path):
+        raise Http404
+    waiting = gate.filter_visible(
+        cardless_review_queries.list_unchecked_sign_ups(now).filter(activity=row), viewer, "list"
+    )
+    rows = list(waiting.select_related("person__place", "occasion")[:MOST_ROWS])
+    proposals = cardless_review_queries.match_sign_ups_to_residents(rows, row.place_path, viewer)
+
+    def run(form: CheckSignUpsForm) -> str:
+        done = cardless_review.resolve_unchecked_sign_ups(
+            number=number, answers=form.read_answers(), by=viewer, now=now
+        )
+        left = waiting.count()
+        messages.success(request, _("核对了 %(done)s 条，还有 %(left)s 条没有核对。") % {"done": done, "left": left})
+        return request.path if left else ""
+
+    def build_context() -> dict[str, int]:
+        shown = [one.person.uuid for one in rows if one.person]
+        # The page shows these people's contact details, so the access is logged.
+        log_person_access(shown, field="contact", purpose=gettext_noop("核对扫码报名"), viewer=viewer, now=now)
+        return {"later": waiting.count() - len(rows)}
+
+    action = Action(
+        _("核对扫码报名"),
+        run,
+        partial(CheckSignUpsForm, proposals=proposals),
+        button=_("确认"),
+        note=_(
+            "记作居民的，并入本人的档案，可以在档案里拆开；档案里没有电话的，会记上这个号码。不予报名的，不另行通知。"
+        ),
+        success="",
+        fields="culture/check_fields.html",
+    )
+    back = reverse("culture:keep", args=[number])
+    parent = Link(_("活动课程"), reverse("culture:desk"))
+    return serve_action(
+        request, ActionSubject(title=row.title, url=back, number=number, parent=parent, context=build_context), action
+    )

@@ -1,0 +1,85 @@
+"""Importing an activity's sign-ups, or one occasion's helpers, from a pasted group-chat list (接龙)."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from django.db.models import QuerySet
+from django.http import Http404, HttpResponse
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.apps.culture.actions import sign_ups
+from mulin.apps.culture.models import Activity, Occasion, SignUp
+from mulin.apps.culture.policies import RUN_PERMISSION
+from mulin.apps.culture.queries import activities
+from mulin.apps.culture.queries.activities import ACTIVE
+from mulin.core.gate import Viewer
+from mulin.core.people.guests import GuestDetails
+from mulin.core.people.models import Person
+from mulin.core.people.pasted_lists import SignUpListMember
+from mulin.core.people.pasting_desk import serve_signup_paste_page
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import ActionSubject, Link
+
+
+@dataclass(frozen=True)
+class SignUpTarget:
+    """The list that pasted names are added to: an activity's attendees, or the helpers of one `occasion`."""
+
+    activity: Activity
+    occasion: Occasion | None
+    by: Viewer
+
+    @property
+    def place_path(self) -> str:
+        """Return the path of the activity's community or street."""
+        return self.activity.place_path
+
+    def _select_rows(self) -> QuerySet[SignUp]:
+        return self.activity.sign_ups.filter(occasion=self.occasion).order_by("pk")
+
+    def _build_action_arguments(self) -> dict[str, Any]:
+        return {"number": self.activity.number, "by": self.by, "now": timezone.now()}
+
+    def list_members(self) -> list[SignUpListMember]:
+        """Return every sign-up on the list, including cancelled ones."""
+        rows = self._select_rows().select_related("person")
+        return [SignUpListMember(row.person, row.who, row.line_key, row.state in ACTIVE) for row in rows]
+
+    def add_party(self, party: Sequence[Person | GuestDetails], line_key: str, options: Mapping[str, Any]) -> None:  # noqa: ARG002
+        """Sign up a pasted party; the preview has already asked about people of the same name."""
+        if self.occasion:
+            codes = sign_ups.sign_up_helpers(order=self.occasion.order, people=party, **self._build_action_arguments())
+        else:
+            codes = sign_ups.sign_up_parties(parties=[party], namesake=True, **self._build_action_arguments())
+        self._select_rows().filter(code__in=codes).update(line_key=line_key)
+
+    def remove_party(self, line_key: str) -> None:
+        """Cancel a pasted line's sign-ups and forget the line, so that it counts as new if pasted again."""
+        rows = self._select_rows().filter(line_key=line_key)
+        for code in dict.fromkeys(rows.values_list("code", flat=True)):
+            sign_ups.cancel_sign_up(code=code, **self._build_action_arguments())
+        rows.update(line_key="")
+
+
+@declare_page_access(verb=RUN_PERMISSION, post=True)
+def paste_sign_ups(request: Request, number: str, order: int | None = None) -> HttpResponse:
+    """Import attendees from a pasted group-chat list (接龙), or with `order` the helpers of that occasion."""
+    row = activities.get_activity_or_404(number, request.viewer, timezone.now(), "run").row
+    occasion = row.occasions.filter(order=order).first() if order is not None else None
+    if order is not None and occasion is None:
+        raise Http404
+    subject = ActionSubject(
+        title=_("第 %(n)s 场") % {"n": order} if occasion else _("报名名单"),
+        url=reverse("culture:occasion", args=[number, order])
+        if occasion
+        else reverse("culture:sign_ups", args=[number]),
+        number=number,
+        parent=Link(row.title, reverse("culture:keep", args=[number])),
+    )
+    note = _("按接龙的先后报名，姓名不公开。来宾以后可以和居民档案合并。")
+    return serve_signup_paste_page(request, subject, SignUpTarget(row, occasion, request.viewer), note=note)

@@ -1,0 +1,243 @@
+"""Forms for signing up, taking a shift and recording attendance."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import cached_property
+from typing import Any
+
+from django import forms
+from django.http import Http404
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.culture.actions.attendance import MAX_UNNAMED_ATTENDEES, Attendee
+from mulin.apps.culture.actions.paper_sign_ups import can_add_paper_to_draw, may_enter_paper_sign_ups
+from mulin.apps.culture.forms.step_form import ActivityActionForm, build_textarea_field
+from mulin.apps.culture.models import SignUp
+from mulin.apps.culture.policies import RUN_PERMISSION
+from mulin.apps.culture.queries import attendance
+from mulin.apps.culture.queries.activities import ProgrammeSlot, group_slots_by_day
+from mulin.apps.culture.rules import formatting
+from mulin.core.forms.fields import DayField, PhoneField, WholeNumberField
+from mulin.core.people.guests import GuestDetails
+from mulin.core.people.models import Person
+from mulin.core.places.normalization import build_name_key
+from mulin.core.refusals import require
+
+MAX_SHIFTS_SHOWN = 40
+
+
+class _ParticipantForm(ActivityActionForm):
+    """A base form for who signs up: a resident herself, or the person named by a worker or organiser."""
+
+    who = forms.CharField(
+        label=gettext_lazy("报名人"), max_length=120, widget=forms.TextInput(attrs={"autocomplete": "off"})
+    )
+    phone = PhoneField(label=gettext_lazy("来宾的电话"), help_text=gettext_lazy("没有居民登记的才填，有变动好通知"))
+
+    @property
+    def for_others(self) -> bool:
+        """Return whether the viewer may sign up other people."""
+        return self.runs or self.viewer.can_somewhere(RUN_PERMISSION)
+
+    def prepare(self) -> None:
+        """Ask for a name only if the viewer may sign up other people."""
+        if not self.for_others:
+            del self.fields["who"], self.fields["phone"]
+        elif self.names.searches:
+            self.fields["who"].help_text = _("姓名、门牌或卡号；没有居民登记的，在名字后面写“不在册”")
+        else:
+            self.fields["who"].help_text = _("姓名，或者邻里卡的卡号；给自己报就空着")
+            self.fields["who"].required = not self.viewer.person
+
+    def first(self) -> Person | GuestDetails | str:
+        """Return the person who signs up: the one named, or else the viewer."""
+        if self.cleaned_data.get("who"):
+            who = self.names.resolve_field(self, "who", self.cleaned_data["phone"])
+            hers = isinstance(who, Person) and self.viewer.can(RUN_PERMISSION, who.place_path)
+            require(hers or self.runs, _("这一位不在本社区的居民登记里，请办活动的社区替他报。"))
+            return who
+        if not self.viewer.person:
+            raise Http404
+        return Person.objects.get(uuid=self.viewer.person)
+
+
+class SignUpForm(_ParticipantForm):
+    """The form for signing up one person or a party to attend an activity."""
+
+    others = build_textarea_field(
+        gettext_lazy("一起来的人"), 600, help_text=gettext_lazy("写名字，一行一位；不住这里的，名字后面写上电话")
+    )
+    kept = forms.BooleanField(
+        label=gettext_lazy("不抽签，用留出的名额：只给住院、出不了门这样没法报名的人"), required=False
+    )
+    namesake = forms.BooleanField(label=gettext_lazy("名单上同名的那位，是另一个人"), required=False)
+    same = forms.BooleanField(label=gettext_lazy("名单上同名的那位，就是本人"), required=False)
+    on_paper = forms.BooleanField(
+        label=gettext_lazy("截止以前已经报在纸上，现在补录"),
+        required=False,
+        help_text=gettext_lazy("勾上的还参加今天夜里的抽签；不勾就排在候补的最后。"),
+    )
+
+    def prepare(self) -> None:
+        """Remove the fields that do not apply; ask about namesakes only after a first submission."""
+        super().prepare()
+        if not (self.runs and self.file.row.kept):
+            del self.fields["kept"]
+        if not (self.for_others and self.is_bound):
+            del self.fields["namesake"], self.fields["same"]
+        if not can_add_paper_to_draw(self.file.row, self.viewer, self.file.now):
+            del self.fields["on_paper"]
+
+    def arguments(self) -> dict[str, Any]:
+        """Return the party, beginning with the person who signs up, and the chosen options."""
+        data = self.cleaned_data
+        party = [self.first(), *self.names.resolve_names(data["others"], strangers=False)]
+        return {"party": party} | {
+            name: data[name] for name in ("kept", "namesake", "same", "on_paper", "key") if name in data
+        }
+
+
+class CounterSignUpForm(SignUpForm):
+    """The sign-up form of the counter's own page, where names are typed one after another."""
+
+    def prepare(self) -> None:
+        """Put the cursor in the name field."""
+        super().prepare()
+        self.fields["who"].widget.attrs["autofocus"] = True
+
+
+class CancelSignUpForm(forms.Form):
+    """The form for cancelling the sign-up of a whole party or of one member."""
+
+    only = forms.ChoiceField(label=gettext_lazy("取消谁的报名"), required=False)
+
+    def __init__(self, *args: Any, party: Sequence[SignUp], **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        choices = [("", _("全部")), *((str(one.uuid), one.who) for one in party)]
+        self.fields["only"].choices = choices  # type: ignore[attr-defined]
+
+
+class _ShiftSelect(forms.RadioSelect):
+    """Radio buttons for shifts, rendered by a single template because a festival has dozens."""
+
+    template_name = "culture/shifts.html"
+
+
+class ShiftSignUpForm(_ParticipantForm):
+    """The form for taking a shift, at a given occasion or at any that still needs helpers."""
+
+    shift = forms.ChoiceField(label=gettext_lazy("帮哪一场"), widget=_ShiftSelect)
+    signed_on = DayField(
+        label=gettext_lazy("纸上报名的日期"),
+        required=False,
+        help_text=gettext_lazy("事先报在纸上、现在补录的才填。已经录过点名册的，请再到点名册里标上。"),
+    )
+
+    def prepare(self) -> None:
+        """Offer the open shifts; one that was filled meanwhile is refused by the action, with the reason."""
+        super().prepare()
+        if (
+            self.occasion
+            and self.occasion.starts_at <= self.file.now
+            and may_enter_paper_sign_ups(self.file.row, self.viewer)
+        ):
+            self.fields["signed_on"].required = self.occasion.ends_at <= self.file.now
+        else:
+            del self.fields["signed_on"]
+        if self.occasion:
+            del self.fields["shift"]
+            return
+        sent = self.data.get("shift")
+        shown = self.file.gaps[:MAX_SHIFTS_SHOWN]
+        shown += [slot for slot in self.file.slots if sent and str(slot.row.uuid) == sent and slot not in shown]
+        gap = _("还缺 %(n)s 位")
+        days = [
+            (
+                formatting.format_day_with_weekday(day),
+                [(str(slot.row.uuid), f"{self._format_shift_label(slot)} · {gap % {'n': slot.gap}}") for slot in some],
+            )
+            for day, some in group_slots_by_day(shown)
+        ]
+        self.set_choices("shift", days)
+        if len(shown) == 1:
+            self.initial["shift"] = str(shown[0].row.uuid)
+
+    def _format_shift_label(self, slot: ProgrammeSlot) -> str:
+        return slot.row.hours if slot.activity is self.file.row else f"{slot.row.hours} {slot.activity.title}"
+
+    def arguments(self) -> dict[str, Any]:
+        """Return the helper and the shift; the shift of a part is booked under that part's number."""
+        said = {"people": [self.first()], "key": self.cleaned_data["key"]}
+        if self.occasion:
+            return said | {"order": self.occasion.order, "signed_on": self.cleaned_data.get("signed_on")}
+        slot = next(slot for slot in self.file.slots if str(slot.row.uuid) == self.cleaned_data["shift"])
+        return said | {"number": slot.activity.number, "order": slot.row.order}
+
+
+class AttendanceForm(ActivityActionForm):
+    """The form for typing in a paper attendance list; the template renders three buttons per person."""
+
+    rest = forms.BooleanField(label=gettext_lazy("上面没有标的，都到了"), required=False)
+    others = build_textarea_field(
+        gettext_lazy("未报名的到场人员"), 4000, help_text=gettext_lazy("写名字，一行一位；同名的写上门牌或卡号")
+    )
+    guests = WholeNumberField(
+        label=gettext_lazy("未留名的人数"), required=False, min_value=0, max_value=MAX_UNNAMED_ATTENDEES
+    )
+    signed = forms.BooleanField(required=False)
+    based_on = forms.CharField(widget=forms.HiddenInput, required=False, max_length=40)
+
+    def prepare(self) -> None:
+        """Prefill the recorded attendance and remove the fields that do not apply."""
+        assert self.occasion is not None  # noqa: S101 - a roll is of one occasion
+        row = self.file.row
+        self.initial["guests"] = self.occasion.guests or None
+        # On the field, so that a refused roll keeps its old version: its page shows her marks, not the colleague's.
+        self.fields["based_on"].initial = attendance.get_attendance_version(self.occasion)
+        if (
+            row.leader
+            and row.traits.earns
+            and self.occasion.helpers_wanted
+            and str(row.leader.uuid) != self.viewer.person
+        ):
+            self.fields["signed"].label = _("纸上有%(name)s的签名，证明帮手都在") % {"name": row.leader.name}
+        else:
+            del self.fields["signed"]
+        if self.occasion.rolled_at or not self.lines:
+            del self.fields["rest"]
+
+    @cached_property
+    def lines(self) -> list[attendance.AttendanceRow]:
+        """Return the rows of the attendance list, with the submitted marks if there are any."""
+        assert self.occasion is not None  # noqa: S101 - as above
+        found = attendance.list_attendance_rows(self.file.row, self.occasion)
+        for line in found if self.is_bound else ():
+            sent = self.data.get(f"m-{line.key}")
+            line.mark = sent if sent in (attendance.THERE, attendance.AWAY, attendance.EXCUSED) else line.mark
+        return found
+
+    def arguments(self) -> dict[str, Any]:
+        """Return who attended and who was excused, refusing if a signed-up person is unmarked.
+
+        An absence costs lottery tickets, so it is never assumed.
+        """
+        data, there = self.cleaned_data, {attendance.THERE, ""} if self.cleaned_data.get("rest") else {attendance.THERE}
+        unmarked = [line.name for line in self.lines if line.sign_up and not line.mark and "" not in there]
+        require(not unmarked, _("还没有标到没到：%(names)s。") % {"names": _("、").join(unmarked[:10])})
+        came: list[Attendee] = [line.who for line in self.lines if line.mark in there]
+        listed = {build_name_key(line.name) for line in self.lines}
+        for typed in self.names.resolve_names(data["others"], strangers=True):
+            who = (
+                typed.name if isinstance(typed, GuestDetails) and not typed.phone else typed
+            )  # nobody to tell, so no record
+            twice = isinstance(who, str) and build_name_key(who) in listed
+            require(not twice, _("点名册上已经有%(name)s。是同名的另一位，请算在没有留名字的里面。") % {"name": who})
+            came.append(who)
+        return {
+            "order": self.occasion.order if self.occasion else 0,
+            "came": came,
+            "excused": [line.sign_up for line in self.lines if line.sign_up and line.mark == attendance.EXCUSED],
+            "guests": data["guests"] or 0,
+        } | {name: data[name] for name in ("signed", "based_on", "key") if name in data}

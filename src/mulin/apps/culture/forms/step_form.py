@@ -1,0 +1,160 @@
+"""The base class of an activity's forms, and the lookup of the people whose names are typed into them."""
+
+from __future__ import annotations
+
+import re
+from functools import cached_property
+from typing import Any
+
+from django import forms
+from django.db.models import Q
+from django.utils.translation import gettext as _
+
+from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
+from mulin.apps.culture.queries.activities import ActivityDetails
+from mulin.core import gate
+from mulin.core.access import person_lookup
+from mulin.core.forms.fields import TokenField
+from mulin.core.gate import Viewer
+from mulin.core.groups.models import Membership
+from mulin.core.meetings.queries.name_matching import UNREGISTERED, parse_unregistered_name
+from mulin.core.people import guests
+from mulin.core.people import queries as people
+from mulin.core.people.guests import GuestDetails
+from mulin.core.people.models import Person
+from mulin.core.places.normalization import build_name_key
+from mulin.core.refusals import Refusal, require
+
+NAME_SEPARATORS = re.compile(r"[\n、，,；;]+")
+SPACED_NAMES = re.compile(r"[\u3400-\u9fff]{2,4}(?:\s+[\u3400-\u9fff]{2,4})+")
+BEFORE_PHONE = re.compile(r"(?<=[\u3400-\u9fff])[，,]\s*(?=1\d{2}[ -]?\d{4}[ -]?\d{4}(?!\d))")
+MOST_NAMES = 200
+
+
+def build_textarea_field(label: Any, most: int, rows: int = 2, **more: Any) -> forms.CharField:
+    """Build a multi-line text field, optional by default."""
+    more.setdefault("required", False)
+    return forms.CharField(label=label, max_length=most, widget=forms.Textarea(attrs={"rows": rows}), **more)
+
+
+class NameResolver:
+    """A resolver of typed names to residents or guests, limited to the people the viewer may find.
+
+    A worker searches the residents of her place. With a neighbour card there is no search: whoever `runs` the activity
+    finds those on its lists and in its group, or takes a card's number; anybody else finds her own household.
+    """
+
+    def __init__(self, viewer: Viewer, activity: Activity | None, *, runs: bool) -> None:
+        self.viewer, self.activity, self.runs = viewer, activity, runs
+        self.searches = viewer.can_somewhere("people.read")
+
+    @cached_property
+    def _findable_people(self) -> list[Person]:
+        found = Q(household__people__uuid=self.viewer.person) if self.viewer.person else Q(pk__in=[])
+        if self.runs and (row := self.activity):
+            both = [one for one in (row, row.parent) if one]
+            members = Membership.objects.filter(group__in=[one.group_id for one in both if one.group_id], ends_on=None)
+            found |= Q(pk__in=SignUp.objects.filter(activity=row).values("person")) | Q(pk__in=members.values("person"))
+            found |= Q(pk__in=Presence.objects.filter(occasion__activity=row).values("person"))
+            found |= Q(pk__in=[one.leader_id for one in both if one.leader_id])
+        return list(people.list_current_residents().filter(found).distinct())
+
+    def resolve_name(self, typed: str, *, strangers: bool) -> Person | GuestDetails | str:
+        """Resolve a typed name to a resident, a guest, or the text itself if `strangers` are expected.
+
+        It is a guest if the text says so or gives a telephone number. A viewer who cannot search may always
+        type a name that is not found here; the action looks it up.
+        """
+        name, phone = guests.split_name_and_phone(typed)
+        if (stranger := parse_unregistered_name(name)) is not None:
+            return GuestDetails(stranger, phone)
+        if self.runs and (card := person_lookup.find_scanned_or_typed_card(typed)):
+            return card.person
+        if self.searches:
+            found, sure = person_lookup.find_people_by_typed_text(typed, self.viewer)
+            if sure:
+                return found[0] if len(found) == 1 else people.get_person_by_typed_name(typed, self.viewer)
+        if name and phone:
+            return GuestDetails(name, phone)
+        near = [person for person in self._findable_people if person.name_key == build_name_key(typed)]
+        require(len(near) < 2, _("有几位都叫%(name)s，请改写邻里卡的卡号。") % {"name": typed[:60]})
+        if near:
+            return near[0]
+        with_door = not (self.searches or self.runs or strangers or typed[:1].isascii())
+        if (any(sign.isdigit() for sign in typed) and not with_door) or (
+            self.searches and (typed.isascii() or not strangers)
+        ):
+            why = _("没有找到“%(text)s”。请核对姓名、门牌或卡号；没有居民登记的，在名字后面写“不在册”。")
+            raise Refusal(why % {"text": typed[:60]})
+        return typed
+
+    def resolve_names(self, text: str, *, strangers: bool) -> list[Person | GuestDetails | str]:
+        """Resolve several names separated by line breaks, commas or spaces."""
+        text = BEFORE_PHONE.sub(" ", text)
+        pieces = [
+            piece.strip() for piece in NAME_SEPARATORS.split(re.sub(f"[，,（( ]*{UNREGISTERED}", UNREGISTERED, text))
+        ]
+        pieces = [
+            name for piece in pieces for name in (piece.split() if SPACED_NAMES.fullmatch(piece) else [piece]) if name
+        ]
+        require(len(pieces) <= MOST_NAMES, _("一次最多写 %(n)s 个名字。") % {"n": MOST_NAMES})
+        return [self.resolve_name(piece, strangers=strangers) for piece in pieces]
+
+    def resolve_field(self, form: forms.Form, name: str, phone: str = "") -> Person | GuestDetails | str:
+        """Resolve the one name in a form field; a worker is asked to choose if several residents match.
+
+        `phone` is a guest's number from another field.
+        """
+        typed: str = form.cleaned_data[name]
+        if self.searches and parse_unregistered_name(typed) is None:
+            if person_lookup.find_people_by_typed_text(typed, self.viewer)[0]:
+                return person_lookup.resolve_person_field(form, name, self.viewer)
+            known = guests.list_guests().filter(name_key=build_name_key(typed)).exclude(phone="")
+            if not phone and len(found := gate.filter_visible(known, self.viewer, "search")[:2]) == 1:
+                return found[0]
+        bare = guests.split_name_and_phone(typed)[0].partition(UNREGISTERED)[0].rstrip("，,")
+        require(not NAME_SEPARATORS.search(bare), _("这一格只写一位。"))
+        if phone and not person_lookup.find_scanned_or_typed_card(typed):
+            return GuestDetails(parse_unregistered_name(bare) or bare.rstrip(" （("), phone)
+        return self.resolve_name(typed, strangers=False)
+
+    def resolve_leader(self, form: forms.Form, name: str) -> Person | GuestDetails | None:
+        """Resolve a field to a resident or guest, refusing an unmatched name; return None if it is empty."""
+        found = self.resolve_field(form, name) if form.cleaned_data[name] else None
+        if isinstance(found, str):
+            why = _("“%(text)s”没有对上居民登记。请写邻里卡的卡号；外面请来的，在名字后面写上电话。")
+            raise Refusal(why % {"text": found[:60]})
+        return found
+
+
+class ActivityActionForm(forms.Form):
+    """The base form of an action on an activity or one `occasion`; some fields depend on `runs`."""
+
+    key = TokenField(required=False)
+
+    def __init__(
+        self,
+        *args: Any,
+        file: ActivityDetails,
+        viewer: Viewer,
+        runs: bool = True,
+        occasion: Occasion | None = None,
+        **kwargs: Any,
+    ) -> None:
+        super().__init__(*args, **kwargs)
+        self.file, self.viewer, self.runs, self.occasion = file, viewer, runs, occasion
+        self.names = NameResolver(viewer, file.row, runs=runs)
+        self.prepare()
+
+    def prepare(self) -> None:
+        """Adapt the fields to this activity; subclasses override this hook."""
+
+    def set_choices(self, name: str, choices: list[tuple[Any, Any]]) -> None:
+        """Set the choices of the named field."""
+        field = self.fields[name]
+        if isinstance(field, forms.ChoiceField):
+            field.choices = choices
+
+    def arguments(self) -> dict[str, Any]:
+        """Return the cleaned data as keyword arguments for the action."""
+        return dict(self.cleaned_data) | ({"order": self.occasion.order} if self.occasion else {})

@@ -1,0 +1,137 @@
+"""PDFs of an activity that name people: sign-up receipt, attendance list, duty roster and certificate."""
+
+from __future__ import annotations
+
+from django.db.models import QuerySet
+from django.utils.translation import gettext as _
+
+from mulin.apps.culture.models import Occasion, SignUp
+from mulin.apps.culture.paper.page_layout import ActivityPrintContext, build_dates_block
+from mulin.apps.culture.queries import attendance
+from mulin.apps.culture.queries.activities import ProgrammeSlot
+from mulin.apps.culture.queries.sign_up_lists import SignUpParty
+from mulin.apps.culture.rules import formatting
+from mulin.core.i18n.language import format_short_date
+from mulin.core.people.models import Proof
+from mulin.core.records.days import to_local_date
+from mulin.engines.typeset import Block, Column, Facts, Framed, ListSheet, Poster, Record, Signing
+
+State = SignUp.State
+ROWS_PER_PAGE = 23  # lines of a roll
+
+
+def build_sign_up_receipt(frame: ActivityPrintContext, party: SignUpParty) -> Poster:
+    """Build a party's printed receipt, with the sign-up code in the largest type and what happens next."""
+    file, head = frame.file, party.head
+    row, stands = file.row, str(head.get_state_display())
+    own = [slot for slot in file.slots if slot.activity == row and head.occasion_id in (None, slot.row.pk)]
+    note = _("来不了，请打电话说一声。")
+    if head.occasion_id and head.state == State.IN:
+        stands = _("说好了来帮忙")
+    elif head.state == State.ENTERED and row.closes_at:
+        note = _("报名到 %(until)s。人多就抽签，第二天早上请到公告栏找这个号，社区也会通知您。")
+        note %= {"until": formatting.format_weekday_and_time(row.closes_at)}
+    elif head.state == State.OFFERED and head.offer_until:
+        note = _("请在 %(until)s 以前回话。") % {"until": formatting.format_weekday_and_time(head.offer_until)}
+    elif head.state == State.WAITING:
+        note = _("有人退出，社区会通知您。")
+    who = _("、").join(one.who for one in party.shown if one in party.active or not party.active)
+    blocks: list[Block] = [
+        Facts([(_("活动"), row.title), (_("姓名"), who)]),
+        build_dates_block([slot for slot in own if slot.open] or own),
+        Framed(stands, note, "warm"),
+    ]
+    title, link = _("报名号 %(code)s") % {"code": head.code}, f"{frame.link}?code={head.code}"
+    return frame.build_poster(_("报名条"), blocks, title=title, link=link, scan=_("扫一扫，看有没有名额"))
+
+
+def build_attendance_sheet(frame: ActivityPrintContext, occasion: Occasion) -> ListSheet:
+    """Build an occasion's attendance sheet for ticking by hand, in the same order as the entry form."""
+    row = frame.file.row
+    lines = attendance.list_attendance_rows(row, occasion)
+    rows = [
+        [line.name, (_("帮手") if line.sign_up.occasion_id else line.sign_up.code) if line.sign_up else "", *"□□□"]
+        for line in lines
+    ]
+    marks = [Column(title, 2, "center") for title in (_("1 到了"), _("0 没到"), _("2 请假"))]
+    return ListSheet(
+        title=_("点名册：%(title)s") % {"title": row.title},
+        intro=[
+            f"{formatting.format_day_and_hours(occasion.starts_at, occasion.ends_at)} · {occasion.where} · {row.number}",
+            _("每人打一个勾。没报名也来了的，写在后面的空行里。")
+            + " "
+            + _("名单号 %(code)s") % {"code": attendance.compute_attendance_checksum(lines)},
+            _("老师或者带队的人签名：________________"),
+        ],
+        columns=[Column(_("姓名"), 5), Column(_("报名号"), 3), *marks],
+        rows=rows,
+        blank_rows=max(ROWS_PER_PAGE - len(rows), 3),
+        row_mm=9,
+        **frame.head,
+    )
+
+
+def _list_planned_occasions(frame: ActivityPrintContext) -> list[ProgrammeSlot]:
+    return [slot for slot in (frame.file.coming or frame.file.slots) if not slot.row.cancelled]
+
+
+def list_rostered_helpers(frame: ActivityPrintContext) -> QuerySet[SignUp]:
+    """Return the helpers' sign-ups that appear on an activity's duty roster."""
+    there = SignUp.objects.filter(occasion__in=[slot.row for slot in _list_planned_occasions(frame)], state=State.IN)
+    return there.select_related("person").order_by("pk")
+
+
+def build_duty_roster(frame: ActivityPrintContext) -> ListSheet:
+    """Build the duty roster of an activity: each item's time, place, equipment and helpers."""
+    file = frame.file
+    helpers: dict[int | None, list[str]] = {}
+    for one in list_rostered_helpers(frame):
+        helpers.setdefault(one.occasion_id, []).append(one.who)
+    rows = [
+        [
+            f"{format_short_date(to_local_date(slot.row.starts_at))} {slot.row.hours}",
+            slot.activity.title,
+            slot.row.where,
+            slot.activity.needs,
+            _("、").join(
+                [*helpers.get(slot.row.pk, ()), *([_("还缺 %(n)s 位") % {"n": slot.gap}] if slot.gap else ())]
+            )[:2000],
+        ]
+        for slot in _list_planned_occasions(frame)
+    ]
+    heads = ((_("时间"), 6), (_("项目"), 5), (_("地点"), 5), (_("要准备什么"), 6), (_("帮手"), 6))
+    return ListSheet(
+        title=_("分工表：%(title)s") % {"title": file.row.title},
+        intro=[f"{_('下雨怎么办')} · {file.row.rain_plan}"] if file.row.rain_plan else [],
+        columns=[Column(title, share) for title, share in heads],
+        rows=rows,
+        blank_rows=0 if rows else 1,
+        lying=True,
+        **frame.head,
+    )
+
+
+def build_course_certificate(frame: ActivityPrintContext, proof: Proof, check: str) -> Record:
+    """Build a certificate of sessions attended out of sessions held, with a link to verify its number."""
+    held = sum(not slot.row.cancelled for slot in frame.file.slots)
+    facts = [
+        (_("姓名"), proof.person.name),
+        (_("学的是"), frame.file.row.title),
+        (
+            _("从哪天到哪天"),
+            f"{formatting.format_date_with_year(proof.first_on)} — {formatting.format_date_with_year(proof.last_on)}",
+        ),
+        (_("到课的次数"), _("%(n)s 次，共开课 %(all)s 次") % {"n": proof.times, "all": held}),
+        (_("一共"), formatting.format_duration(proof.minutes)),
+        (_("编号"), proof.number),
+    ]
+    return Record(
+        title=_("学习证明"),
+        number=frame.file.row.number,
+        standing=_("由每一次课的点名册算出。"),
+        blocks=[Facts(facts, large=True), Signing([_("开证明的单位盖章"), _("日期")])],
+        proof=_("真不真，扫码或者在网页上输编号，和点名册对一对。"),
+        link=f"{check}?number={proof.number}",
+        scan=_("扫一扫，对一对"),
+        **frame.head | {"day": to_local_date(proof.issued_at)},
+    )

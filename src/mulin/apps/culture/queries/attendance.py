@@ -1,0 +1,151 @@
+"""Queries of attendance: an occasion's attendance list, unconfirmed shifts and totals per person."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import datetime
+from typing import NamedTuple
+
+from django.db.models import Q, QuerySet
+
+from mulin import canon
+from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
+from mulin.apps.culture.rules import kinds
+from mulin.core.people.models import Person, Proof
+from mulin.core.places.normalization import build_name_key
+from mulin.core.records.days import to_local_date
+
+THERE, AWAY, EXCUSED = "1", "0", "2"  # the keys that are typed
+
+
+def get_attendee_key(row: SignUp | Presence) -> str:
+    """Return a key that is the same for one person's sign-up and attendance row."""
+    if row.person:
+        return row.person.uuid.hex
+    listed = row if isinstance(row, SignUp) else row.sign_up
+    return listed.uuid.hex if listed else build_name_key(row.name).encode().hex()
+
+
+def get_attendance_version(occasion: Occasion) -> str:
+    """Return the version of an occasion's attendance list, to detect concurrent corrections."""
+    return f"{occasion.rolled_at.timestamp():.6f}" if occasion.rolled_at else "new"
+
+
+def list_expected_sign_ups(occasion: Occasion, *, names: bool = True) -> list[SignUp]:
+    """Return an occasion's helpers, then the people with a place, in sign-up order; `names` loads persons."""
+    here = Q(occasion=occasion.pk) | Q(occasion=None)
+    rows = SignUp.objects.filter(here, activity=occasion.activity_id, state=SignUp.State.IN)
+    found = rows.select_related("person") if names else rows
+    there = [row for row in found if row.signed_at <= occasion.ends_at and (row.person_id or row.name)]
+    return sorted(there, key=lambda row: (row.occasion_id is None, row.pk))
+
+
+@dataclass
+class AttendanceRow:
+    """One person's row on an attendance list; `mark` is empty until attendance is first recorded."""
+
+    key: str
+    name: str
+    who: SignUp | Person | str
+    mark: str = ""
+    confirmed: bool = False
+
+    @property
+    def sign_up(self) -> SignUp | None:
+        """Return the person's sign-up for a shift or a place, if any."""
+        return self.who if isinstance(self.who, SignUp) else None
+
+    @property
+    def person(self) -> Person | None:
+        """Return the person's record, if any."""
+        if isinstance(self.who, Person):
+            return self.who
+        return self.sign_up.person if self.sign_up else None
+
+    @property
+    def registered(self) -> bool:
+        """Return whether the person is a known resident."""
+        return self.person is not None and not self.person.guest
+
+
+def _list_regular_attendees(activity: Activity, occasion: Occasion) -> QuerySet[Person]:
+    """Return the people who attended earlier dates, and the members of a group that meets regularly."""
+    day = to_local_date(occasion.starts_at)
+    earlier = Presence.objects.filter(occasion__activity=activity, occasion__starts_at__lt=occasion.starts_at)
+    known = Q(pk__in=earlier.filter(helped=False).values("person"))
+    if activity.group and activity.traits.regular and not activity.traits.earns:
+        members = activity.group.memberships.filter(Q(ends_on=None) | Q(ends_on__gte=day), starts_on__lte=day)
+        known |= Q(pk__in=members.values("person"))
+    return Person.with_guests.filter(known, left_on=None).order_by("pk")
+
+
+def list_attendance_rows(activity: Activity, occasion: Occasion) -> list[AttendanceRow]:
+    """Return an occasion's attendance list, in the same order for paper and screen."""
+    found: dict[str, AttendanceRow] = {}
+    unmarked = AWAY if occasion.rolled_at else ""
+    for row in list_expected_sign_ups(occasion):
+        mark = EXCUSED if str(occasion.order) in row.excused.split() else unmarked
+        found.setdefault(get_attendee_key(row), AttendanceRow(get_attendee_key(row), row.who, row, mark))
+    for person in _list_regular_attendees(activity, occasion):
+        found.setdefault(person.uuid.hex, AttendanceRow(person.uuid.hex, person.name, person, unmarked))
+    there = occasion.presences.exclude(person=None, name="").select_related("person", "sign_up").order_by("pk")
+    for one in there if occasion.rolled_at else ():
+        line = found.setdefault(
+            get_attendee_key(one), AttendanceRow(get_attendee_key(one), one.who, one.person or one.sign_up or one.name)
+        )
+        line.mark, line.confirmed = THERE, bool(one.confirmer)
+    return list(found.values())
+
+
+def compute_attendance_checksum(found: list[AttendanceRow]) -> str:
+    """Compute a short code of an attendance list; if paper and screen differ, rows shifted since printing."""
+    return canon.compute_check_code(" ".join(line.key for line in found), 4)
+
+
+def list_unconfirmed_shifts() -> QuerySet[Presence]:
+    """Return the completed shifts that earn time-bank hours and still await confirmation."""
+    rows = Presence.objects.filter(helped=True, confirmer="", person__guest=False, sign_up__isnull=False)
+    return rows.filter(occasion__activity__kind__in=kinds.list_kinds_with_trait("earns"))
+
+
+def list_occasion_unconfirmed_shifts(occasion: Occasion) -> QuerySet[Presence]:
+    """Return one occasion's completed shifts that still await confirmation."""
+    return list_unconfirmed_shifts().filter(occasion=occasion).select_related("person", "sign_up").order_by("pk")
+
+
+def list_attended_occasions(activity: Activity | int, person: Person | int | None = None) -> dict[int, list[Occasion]]:
+    """Return the occasions that each person attended, in order of time; shifts as a helper do not count."""
+    rows = Presence.objects.filter(occasion__activity=activity, person__isnull=False, helped=False)
+    rows = rows.filter(person__merged_into=None)  # where two records were both marked present, one of them counts
+    found: dict[int, list[Occasion]] = {}
+    for row in (rows.filter(person=person) if person else rows).select_related("occasion").order_by("pk"):
+        found.setdefault(row.person_id or 0, []).append(row.occasion)
+    return {who: sorted(some, key=lambda one: one.starts_at) for who, some in found.items()}
+
+
+def recompute_certificate_minutes(proof: Proof) -> int | None:
+    """Recompute a certificate's minutes from current attendance; return None if the names were erased."""
+    activity = Activity.objects.get(thread=proof.thread_id)
+    if hers := list_attended_occasions(activity, proof.person_id).get(proof.person_id):
+        return sum(row.minutes for row in hers)
+    rows = Presence.objects.filter(occasion__activity=activity)
+    return None if rows.exists() and not rows.filter(person__isnull=False).exists() else 0
+
+
+class AttendedActivity(NamedTuple):
+    """An activity that a person attended, with the number of sessions and total minutes."""
+
+    activity: Activity
+    times: int
+    minutes: int
+
+
+def list_attended_activities(person: Person, first: datetime, last: datetime) -> list[AttendedActivity]:
+    """Return the activities a person attended in a period, latest first; shifts are left to the time bank."""
+    rows = Presence.objects.filter(occasion__starts_at__gte=first, occasion__starts_at__lt=last)
+    rows = rows.filter(person=person, helped=False)
+    found: dict[int, AttendedActivity] = {}
+    for row in rows.select_related("occasion__activity__thread").order_by("-occasion__starts_at"):
+        one = found.get(row.occasion.activity_id) or AttendedActivity(row.occasion.activity, 0, 0)
+        found[one.activity.pk] = AttendedActivity(one.activity, one.times + 1, one.minutes + row.occasion.minutes)
+    return list(found.values())

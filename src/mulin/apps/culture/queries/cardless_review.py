@@ -1,0 +1,105 @@
+"""Queries of sign-ups made without a card: those awaiting a check, their limit, and matching residents."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+from typing import Any, NamedTuple
+
+from django.db.models import Exists, Min, OuterRef, Q, QuerySet
+from django.utils.translation import gettext as _
+
+from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
+from mulin.apps.culture.queries.activities import ACTIVE
+from mulin.apps.culture.rules import kinds
+from mulin.apps.culture.rules.cardless_limits import compute_unchecked_limit
+from mulin.core.gate import Viewer
+from mulin.core.parsing.sign_up_lines import Party
+from mulin.core.people import phone
+from mulin.core.people.models import Person
+from mulin.core.people.pasted_lines import match_signups_to_residents
+
+State = SignUp.State
+
+
+def count_public_places(activity: Activity, shift: Occasion | None, now: datetime) -> int | None:
+    """Return how many public places an activity or shift has, or None if it is unlimited."""
+    if shift:
+        return shift.helpers_wanted
+    if activity.places is not None:
+        return activity.places - activity.kept
+    ahead = activity.occasions.filter(cancelled=False, ends_at__gt=now)
+    return ahead.aggregate(seats=Min("room__capacity"))["seats"] or None
+
+
+def find_unchecked_limit(activity: Activity, shift: Occasion | None, now: datetime) -> int | None:
+    """Return how many unchecked sign-ups may be active on a list, or None if there is no limit."""
+    places = count_public_places(activity, shift, now)
+    return None if places is None else compute_unchecked_limit(places)
+
+
+def _build_upcoming_dates_subquery(now: datetime) -> QuerySet[Occasion]:
+    return Occasion.objects.filter(activity=OuterRef("activity"), cancelled=False, ends_at__gt=now)
+
+
+def _build_upcoming_filter(now: datetime) -> Q:
+    return Q(occasion__cancelled=False, occasion__ends_at__gt=now) | Q(
+        Exists(_build_upcoming_dates_subquery(now)), occasion=None
+    )
+
+
+def list_unchecked_sign_ups(now: datetime) -> QuerySet[SignUp]:
+    """Return the sign-ups that a worker can still check, the earliest first."""
+    rows = SignUp.objects.filter(unchecked=True, person__isnull=False, person__left_on=None)
+    return rows.filter(Q(state__in=ACTIVE) | Q(_build_upcoming_filter(now), state=State.PENDING)).order_by("pk")
+
+
+def list_sign_ups_needing_check(now: datetime) -> QuerySet[SignUp]:
+    """Return the unchecked sign-ups on which a place, a seat, a shift or time-bank hours depend."""
+    scarce = Q(activity__places__isnull=False) | Q(occasion__isnull=False) | Q(state=State.PENDING)
+    scarce |= Q(Exists(_build_upcoming_dates_subquery(now).filter(room__capacity__gt=0)))
+    helped = Exists(Presence.objects.filter(sign_up=OuterRef("pk"), helped=True))
+    return list_unchecked_sign_ups(now).filter(
+        (_build_upcoming_filter(now) & scarce) | Q(helped, activity__kind__in=kinds.list_kinds_with_trait("earns"))
+    )
+
+
+def list_unchecked_guests() -> QuerySet[Any, Any]:
+    """Return the ids of the guests known only from an unchecked sign-up."""
+    return SignUp.objects.filter(unchecked=True, person__isnull=False).values("person")
+
+
+class ResidentMatch(NamedTuple):
+    """The residents a sign-up may refer to; `clear` is the one whose name, address and telephone all match."""
+
+    row: SignUp
+    clear: Person | None
+    candidates: tuple[Person, ...]
+    remark: str
+
+
+def match_sign_ups_to_residents(rows: Sequence[SignUp], within: str, viewer: Viewer) -> list[ResidentMatch]:
+    """Propose matching residents for each unchecked sign-up.
+
+    Name and address alone are not a clear match, because any neighbour knows both.
+    """
+    typed = [
+        Party((row.who,), row.door, phone.extract_phone_digits(row.person.phone if row.person else "")) for row in rows
+    ]
+    proposals, seen = [], set()
+    for row, party, match in zip(rows, typed, match_signups_to_residents(typed, within, viewer), strict=True):
+        clear, remark = match.resident, match.question
+        if row.person and row.is_resident:  # merged on her record meanwhile
+            proposals.append(ResidentMatch(row, row.person, (row.person,), ""))
+            continue
+        if clear and not clear.phone:
+            clear, remark = None, _("姓名和门牌对得上，档案里没有电话。")
+        elif clear and phone.extract_phone_digits(clear.phone) != party.phone:
+            clear, remark = None, _("电话和档案里的不一样。")
+        elif not match.candidates:
+            remark = _("居民档案里没有这个人。")
+        if not clear and (row.occasion_id, party.phone) in seen:
+            remark += _("上面有一条用的是同一个电话。")
+        seen.add((row.occasion_id, party.phone))
+        proposals.append(ResidentMatch(row, clear, match.candidates, remark))
+    return proposals

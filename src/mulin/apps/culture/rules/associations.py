@@ -1,0 +1,154 @@
+"""Pure rules of associations: who may found one, filing requirements and state transitions."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass
+from datetime import date
+
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy, gettext_noop
+
+from mulin.core import parsing
+from mulin.core.i18n.stored_titles import translate_stored_text
+from mulin.core.parsing import amounts
+from mulin.core.refusals import Refusal, require
+
+IDEA, FILED, REGISTERED, ASLEEP, CLOSED = "idea", "filed", "registered", "asleep", "closed"
+ACTIVE = (FILED, REGISTERED)
+STEPS: dict[str, dict[str, str]] = {
+    "association_begun": {"": IDEA},
+    "association_applied": {IDEA: IDEA},
+    "association_returned": {IDEA: IDEA},
+    "association_filed": {IDEA: FILED},
+    "association_registered": {IDEA: REGISTERED, FILED: REGISTERED},
+    "association_asleep": {FILED: ASLEEP, REGISTERED: ASLEEP},
+    "association_woke": {ASLEEP: ""},  # to where it stood before
+    "association_closed": dict.fromkeys([IDEA, FILED, REGISTERED, ASLEEP], CLOSED),
+}
+
+
+def fold_association_state(verbs: Iterable[str]) -> str:
+    """Return an association's state after these entry types, ignoring those that are not transitions.
+
+    >>> fold_association_state(["association_begun", "association_registered", "money", "association_asleep", "association_woke"])
+    'registered'
+    """
+    state = before = ""
+    for verb in verbs:
+        if verb in STEPS:
+            require(state in STEPS[verb], _("这个社团现在不能这样办，可能别人刚处理过。请看一看它现在的样子。"))
+            state, before = STEPS[verb][state] or before, state
+    return state
+
+
+@dataclass(frozen=True)
+class FilingRequirements:
+    """The requirements of a filing step from a given day: members, funds in fen, documents and legal source."""
+
+    starts_on: date
+    members: int
+    fen: int
+    papers: tuple[str, ...]
+    source: str
+
+    @property
+    def named(self) -> list[str]:
+        """Return the required documents, with the default ones translated into the visitor's language."""
+        return [translate_stored_text(paper) for paper in self.papers]
+
+
+# Until a sub-district enters its own. Their words stand in the register, so they are Chinese.
+DEFAULT_REQUIREMENTS = {
+    FILED: FilingRequirements(
+        date(1998, 10, 25),
+        10,
+        0,
+        (
+            gettext_noop("备案申请表"),
+            gettext_noop("章程"),
+            gettext_noop("负责人的身份证明"),
+            gettext_noop("成员名单"),
+            gettext_noop("居（村）委会的意见"),
+        ),
+        gettext_noop("本地做法，不是法律的要求；各地不同，请照本地民政部门的办法改"),
+    ),
+    REGISTERED: FilingRequirements(
+        date(1998, 10, 25),
+        50,
+        30_000_00,
+        (
+            gettext_noop("申请书"),
+            gettext_noop("业务主管单位的批准文件"),
+            gettext_noop("验资报告"),
+            gettext_noop("场所使用权证明"),
+            gettext_noop("发起人和负责人的身份证明"),
+            gettext_noop("章程草案"),
+        ),
+        gettext_noop("《社会团体登记管理条例》第十条、第十一条"),
+    ),
+}
+
+
+def require_filing_requirements_met(
+    terms: FilingRequirements, *, members: int, fen: int, papers: Collection[str]
+) -> None:
+    """Refuse unless the filing requirements are met, naming everything that is missing."""
+    lacks = []
+    if members < terms.members:
+        lacks.append(_("成员要有 %(least)s 人，名单上现在是 %(n)s 人。") % {"least": terms.members, "n": members})
+    if fen < terms.fen:
+        lacks.append(_("活动资金要有 %(least)s。") % {"least": amounts.format_amount(terms.fen)})
+    if missing := [paper for paper in terms.papers if paper not in papers]:
+        lacks.append(_("还缺材料：%(papers)s。") % {"papers": _("、").join(map(translate_stored_text, missing))})
+    if lacks:
+        raise Refusal(" ".join([*lacks, _("依据：%(source)s。") % {"source": translate_stored_text(terms.source)}]))
+
+
+NEIGHBOURS = "neighbours"
+FOUNDERS = {
+    NEIGHBOURS: gettext_lazy("居民自己办的，不为赚钱"),
+    "committee": gettext_lazy("居（村）委会下面的机构"),
+    "owners": gettext_lazy("业委会或楼栋自治组织"),
+    "business": gettext_lazy("商店、公司，或者别的赚钱的营生"),
+}
+EXCLUDED = gettext_lazy(
+    "居（村）委会的机构、业委会、楼栋自治组织和营利的组织都不算社团（参照《四川省社区社会组织登记备案管理暂行办法》第二条）。"
+    "请把它记在“单位和组织”里，它照样可以办活动。"
+)
+_INELIGIBLE_NAME = re.compile(
+    r"(居委会?|村委会?|业委会|[居村]民委员会|业主委员会|公司|超市|商行|药房|物业|店)(\([^()]*\))?$"
+)
+
+
+def require_resident_founders(founders: str, name: str) -> None:
+    """Refuse a committee or business as an association, judged by its founders and the end of its name."""
+    require(founders == NEIGHBOURS and not _INELIGIBLE_NAME.search(parsing.normalize_input(name).strip()), EXCLUDED)
+
+
+_CREDIT_CODE_ALPHABET = "0123456789ABCDEFGHJKLMNPQRTUWXY"
+
+
+def parse_credit_code(text: str) -> str:
+    """Normalise and validate a social organisation's unified social credit code (GB 32100-2015)."""
+    code = re.sub(r"[\s-]", "", parsing.normalize_input(text)).upper()
+    require(
+        re.fullmatch(f"[{_CREDIT_CODE_ALPHABET}]{{18}}", code),
+        _("统一社会信用代码是 18 位数字和字母，里面没有 I、O、S、V、Z。"),
+    )
+    require(code[-1] == compute_credit_check_character(code[:-1]), _("这个代码抄错了一位，请对着登记证书再看一遍。"))
+    require(code[0] == "5", _("这不是民政部门发的代码。社会组织的代码是 5 开头的，公司是 9 开头的。"))
+    return code
+
+
+def compute_credit_check_character(first: str) -> str:
+    """Compute the check character of a unified social credit code from its first 17 characters.
+
+    >>> compute_credit_check_character("91350100M000100Y4")
+    '3'
+    """
+    return _CREDIT_CODE_ALPHABET[
+        -sum(_CREDIT_CODE_ALPHABET.index(sign) * 3**place for place, sign in enumerate(first))
+        % len(_CREDIT_CODE_ALPHABET)
+    ]

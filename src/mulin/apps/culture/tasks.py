@@ -1,0 +1,181 @@
+"""Staff tasks that arise from activities, for the workers of each activity's place."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import datetime, timedelta
+
+from django.db.models import (
+    Case,
+    DateTimeField,
+    Exists,
+    ExpressionWrapper,
+    F,
+    OuterRef,
+    Q,
+    QuerySet,
+    Subquery,
+    TextField,
+    Value,
+    When,
+)
+from django.db.models.functions import Cast, Concat
+from django.urls import reverse
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.culture.actions.locking import CANCELLED
+from mulin.apps.culture.models import Activity, Occasion, SignUp
+from mulin.apps.culture.policies import RUN_PERMISSION
+from mulin.apps.culture.queries.activities import ACTIVE, build_count_subquery, list_understaffed_occasions
+from mulin.apps.culture.queries.attendance import list_unconfirmed_shifts
+from mulin.apps.culture.queries.cardless_review import list_sign_ups_needing_check
+from mulin.apps.culture.rules import kinds
+from mulin.core.gate import Viewer
+from mulin.core.records import tasks
+
+SOON, A_WEEK = timedelta(days=3), timedelta(days=7)
+OCCASION_KEY = Concat("activity__thread__number", Value("/"), Cast("order", TextField()), output_field=TextField())
+
+
+def _build_scope_filter(viewer: Viewer) -> Q:
+    return viewer.build_scope_filter(RUN_PERMISSION, "activity__place_path")
+
+
+def _list_occasions_missing_attendance(viewer: Viewer, now: datetime) -> QuerySet[Occasion]:
+    """Return past occasions without attendance, if lottery tickets, hours or certificates depend on it."""
+    helped = Exists(SignUp.objects.filter(occasion=OuterRef("pk"), state=SignUp.State.IN))
+    matters = Q(
+        activity__kind__in=[*kinds.list_kinds_with_trait("signs_up"), *kinds.list_kinds_with_trait("learning")]
+    ) | Q(helped)
+    return Occasion.objects.filter(
+        _build_scope_filter(viewer), matters, cancelled=False, rolled_at=None, ends_at__lte=now
+    )
+
+
+def _list_occasions_to_confirm(viewer: Viewer, now: datetime) -> QuerySet[Occasion]:
+    rows = Occasion.objects.filter(
+        _build_scope_filter(viewer), Exists(list_unconfirmed_shifts().filter(occasion=OuterRef("pk"))), ends_at__lte=now
+    )
+    # Whoever recorded the attendance may not confirm the shifts, and so does not get this task.
+    return rows.exclude(recorder=viewer.person or viewer.ref.rpartition(":")[2])
+
+
+def _list_untold_offers(viewer: Viewer, _now: datetime) -> QuerySet[SignUp]:
+    """Return one sign-up for each party that has not yet heard of its offer, whose place stays empty."""
+    offered = SignUp.objects.filter(state=SignUp.State.OFFERED, untold=True)
+    earlier = offered.filter(activity=OuterRef("activity"), code=OuterRef("code"), pk__lt=OuterRef("pk"))
+    return offered.filter(_build_scope_filter(viewer), ~Exists(earlier))
+
+
+def _list_activities_to_check(viewer: Viewer, now: datetime) -> QuerySet[Activity]:
+    """Return activities with sign-ups to check, due at closing if a draw is to come, else after a day."""
+    due = list_sign_ups_needing_check(now).filter(activity=OuterRef("pk"))
+    next_day = ExpressionWrapper(F("signed_at") + timedelta(days=1), DateTimeField())
+    earliest = Subquery(due.annotate(at=next_day).values("at")[:1])
+    drawing = When(stage__in=(Activity.Stage.OPEN, Activity.Stage.CLOSED), then="closes_at")
+    rows = Activity.objects.filter(
+        viewer.build_scope_filter(RUN_PERMISSION), viewer.build_scope_filter("people.edit"), Exists(due)
+    )
+    return rows.annotate(check_by=Case(drawing, default=earliest))
+
+
+def _list_activities_without_paste(viewer: Viewer, now: datetime) -> QuerySet[Activity]:
+    """Return activities with open, unfilled lists into which no chat list (接龙) has been pasted.
+
+    The task ends when sign-up closes, so it is never overdue.
+    """
+    listed = SignUp.objects.filter(occasion=None, state__in=ACTIVE)
+    pasted = SignUp.objects.filter(activity=OuterRef("pk"), occasion=None).exclude(line_key="")
+    rows = Activity.objects.filter(
+        viewer.build_scope_filter(RUN_PERMISSION), ~Exists(pasted), stage=Activity.Stage.OPEN, closes_at__gt=now
+    )
+    rows = rows.alias(signed=build_count_subquery(listed, "activity")).filter(signed__lt=F("places") - F("kept"))
+    return rows.exclude(thread__state=CANCELLED)
+
+
+def _build_party_url(key: str) -> str:
+    number, code = key.split("/")
+    return reverse("culture:sign_ups", args=[number], query={"code": code})
+
+
+def _make_action_url_builder(name: str) -> Callable[[str], str]:
+    return lambda key: reverse("culture:occasion", args=key.split("/"), query={"do": name})
+
+
+def register_tasks() -> None:
+    of_one = {"verb": RUN_PERMISSION, "text": "activity__title", "key": OCCASION_KEY, "place": "activity__place_path"}
+    tasks.register(
+        tasks.TaskType(
+            name="culture.roll",
+            title=_("录入点名册"),
+            rows=_list_occasions_missing_attendance,
+            url=_make_action_url_builder("roll"),
+            day="ends_at",
+            due=lambda day: day + SOON,
+            covers=("culture.Occasion.ends_at",),
+            **of_one,  # type: ignore[arg-type]
+        ),
+        tasks.TaskType(
+            name="culture.hours",
+            title=_("确认服务时长"),
+            rows=_list_occasions_to_confirm,
+            url=_make_action_url_builder("confirm"),
+            day="ends_at",
+            due=lambda day: day + A_WEEK,
+            **of_one,  # type: ignore[arg-type]
+        ),
+        tasks.TaskType(
+            name="culture.helpers",
+            title=_("招募帮手"),
+            rows=lambda viewer, now: list_understaffed_occasions(now).filter(
+                _build_scope_filter(viewer), starts_at__lt=now + SOON
+            ),
+            url=_make_action_url_builder("help"),
+            day="starts_at",
+            **of_one,  # type: ignore[arg-type]
+        ),
+        tasks.TaskType(
+            name="culture.offer",
+            title=_("联系候补的人"),
+            verb=RUN_PERMISSION,
+            rows=_list_untold_offers,
+            day="offer_until",
+            text="activity__title",
+            key=Concat("activity__thread__number", Value("/"), "code", output_field=TextField()),
+            place="activity__place_path",
+            url=_build_party_url,
+        ),
+        tasks.TaskType(
+            name="culture.check",
+            title=_("核对扫码报名"),
+            verb=RUN_PERMISSION,
+            rows=_list_activities_to_check,
+            day="check_by",
+            text="title",
+            key="thread__number",
+            url=lambda number: reverse("culture:check_sign_ups", args=[number]),
+        ),
+        tasks.TaskType(
+            name="culture.paste",
+            title=_("群里有接龙就贴进来"),
+            verb=RUN_PERMISSION,
+            rows=_list_activities_without_paste,
+            day="closes_at",
+            text="title",
+            key="thread__number",
+            url=lambda number: reverse("culture:paste_sign_ups", args=[number]),
+        ),
+        tasks.TaskType(
+            name="culture.post",
+            title=_("张贴抽签结果"),
+            verb=RUN_PERMISSION,
+            rows=lambda viewer, _now: Activity.objects.filter(
+                viewer.build_scope_filter(RUN_PERMISSION), stage=Activity.Stage.DRAWN, posted_on=None
+            ),
+            day="closed_on",
+            due=lambda day: day + timedelta(days=1),
+            text="title",
+            key="thread__number",
+            url=lambda number: reverse("group-post", args=[number]),
+        ),
+    )

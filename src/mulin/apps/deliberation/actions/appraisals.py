@@ -1,0 +1,86 @@
+"""Appraisals: at an appraisal meeting, the people concerned rate how a resolution's duty was carried out."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from uuid import UUID
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.deliberation.actions.room_transaction import room_transaction
+from mulin.apps.deliberation.models import Appraisal, Duty
+from mulin.core.access.queries import list_employing_units, list_login_refs
+from mulin.core.events import CommitmentAppraised, publish_event
+from mulin.core.gate import Viewer
+from mulin.core.meetings.models import Attendance
+from mulin.core.meetings.queries.name_matching import list_logins_matching_seat
+from mulin.core.records.days import to_local_date
+from mulin.core.records.writing import load_thread_entries
+from mulin.core.refusals import Refusal
+
+
+def _require_impartial_appraisal(duty: Duty, seat: Attendance, by: Viewer) -> None:
+    """Refuse if the appraiser or the recorder belongs to the duty's unit or reported the duty done."""
+    lines, owner = load_thread_entries(duty.resolution.thread), str(duty.owner.uuid)
+    writers = {line.actor for line in lines if line.verb == "duty_done" and line.payload["duty"] == str(duty.uuid)}
+    if owner in by.groups or by.ref in writers:
+        raise Refusal(_("办这件事的单位不能评，也不能替人记评议。"))
+    since = to_local_date(duty.resolution.passed_at)
+    people = [seat.person] if seat.person else []
+    comes_for = seat.office.group if seat.office else seat.unit
+    of_unit = comes_for == duty.owner or owner in list_employing_units(people, since=since)
+    if of_unit or writers & (list_login_refs(people) | list_logins_matching_seat(seat)):
+        raise Refusal(_("这位在办这件事的单位做事，或者替单位记过答复，不参加评议。"))
+
+
+def record_appraisal(
+    *,
+    number: str,
+    item: int,
+    seat: UUID,
+    duty: UUID,
+    heard: bool,
+    solved: bool,
+    satisfied: int,
+    by: Viewer,
+    now: datetime,
+    act: UUID | None = None,
+    at: datetime | None = None,
+) -> Appraisal:
+    """Record an attendee's appraisal of a duty; a speaker of the duty's matter thereby evaluates the matter too."""
+    with room_transaction(number, by=by, now=now, act=act, at=at) as room:
+        if not room.is_replay:
+            owed = Duty.objects.select_related("resolution__thread", "owner").filter(uuid=duty).first()
+            if owed is None:
+                raise Refusal(_("没有这一项承诺。"))
+            room.apply_entry(
+                "appraised",
+                {
+                    "item": item,
+                    "seat": str(seat),
+                    "duty": str(duty),
+                    "number": owed.number,
+                    "heard": heard,
+                    "solved": solved,
+                    "satisfied": satisfied,
+                },
+            )
+            judge = room.get_row(Appraisal, room.act).seat
+            # The seat is read from the row just written; a refusal here rolls the entry back.
+            _require_impartial_appraisal(owed, judge, by)
+            if owed.number:
+                publish_event(
+                    CommitmentAppraised(
+                        meeting=number,
+                        number=owed.number,
+                        person=str(judge.person.uuid) if judge.person else "",
+                        heard=heard,
+                        solved=solved,
+                        satisfied=satisfied,
+                        by=by.ref,
+                        groups=tuple(sorted(by.groups)),
+                        at=now,
+                        logins=tuple(sorted(list_logins_matching_seat(judge))),
+                    )
+                )
+        return room.get_row(Appraisal, room.act)

@@ -1,0 +1,76 @@
+"""Event handlers that keep resolutions in step with their matters and stop a meeting closing on open motions."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.deliberation.actions import notifying
+from mulin.apps.deliberation.actions.remarks import on_remark_heard
+from mulin.apps.deliberation.actions.resolution_transaction import resolution_transaction
+from mulin.apps.deliberation.actions.vote_counts import on_sitting_changed
+from mulin.apps.deliberation.models import Duty, Motion, ResolvedMatter
+from mulin.apps.deliberation.rules.state import OPEN
+from mulin.core import events
+from mulin.core.events import CommitmentDelivered, MatterClosed, MatterDelivered, MatterReopened, MeetingClosing
+from mulin.core.gate import SYSTEM
+from mulin.core.refusals import Refusal
+
+_ACTIVE_STATES = ("in_force", "delivered", "evaluated")
+
+
+def _record_matter_event(number: str, verb: str, at: datetime, **more: bool) -> None:
+    """Record a matter's event on every active resolution that covers the matter."""
+    rows = ResolvedMatter.objects.filter(number=number, resolution__state__in=_ACTIVE_STATES).order_by("resolution")
+    for told in rows.values_list("resolution__thread__number", flat=True):
+        with resolution_transaction(told, by=SYSTEM, now=at, check_permission=False) as held:
+            held.apply_entry(verb, {"number": number, **more})
+            if more.get("explained"):
+                notifying.notify_duties_unfeasible(held, number)
+
+
+def on_commitment_delivered(event: CommitmentDelivered) -> None:
+    """Mark a resolution's duty as done when the commitment made from it is delivered."""
+    row = Duty.objects.filter(uuid=event.commitment, done_at=None, resolution__state__in=_ACTIVE_STATES).first()
+    if row is not None:
+        with resolution_transaction(
+            row.resolution.thread.number, by=SYSTEM, now=event.at, check_permission=False
+        ) as held:
+            held.apply_entry("duty_kept", {"duty": event.commitment})
+            notifying.notify_duty_done(held, event.commitment)
+
+
+def on_matter_delivered(event: MatterDelivered) -> None:
+    """Record on a matter's resolutions that all of the matter's commitments are delivered."""
+    _record_matter_event(event.number, "matter_delivered", event.at)
+
+
+def on_matter_closed(event: MatterClosed) -> None:
+    """Record on a matter's resolutions that the matter is closed, evaluated by its speakers or not."""
+    _record_matter_event(
+        event.number, "matter_closed", event.at, **({"explained": True} if event.outcome == "explained" else {})
+    )
+
+
+def on_matter_reopened(event: MatterReopened) -> None:
+    """Record on a matter's resolutions that its speakers reopened the matter as unsolved."""
+    _record_matter_event(event.number, "matter_reopened", event.at)
+
+
+def on_meeting_closing(event: MeetingClosing) -> None:
+    """Refuse to close a meeting while a motion is neither voted on nor withdrawn."""
+    undecided = Motion.objects.filter(meeting__thread__number=event.meeting, state__in=OPEN).order_by("pk")
+    for text in undecided.values_list("text", flat=True)[:1]:
+        raise Refusal(_("还有动议没有表决，也没有撤回：%(text)s") % {"text": text[:60]})
+
+
+def register_event_handlers() -> None:
+    """Subscribe to the events of voices, matters and meetings."""
+    events.subscribe(events.RemarkHeard, on_remark_heard)
+    events.subscribe(CommitmentDelivered, on_commitment_delivered)
+    events.subscribe(MatterDelivered, on_matter_delivered)
+    events.subscribe(MatterClosed, on_matter_closed)
+    events.subscribe(MatterReopened, on_matter_reopened)
+    events.subscribe(MeetingClosing, on_meeting_closing)
+    events.subscribe(events.SittingChanged, on_sitting_changed)

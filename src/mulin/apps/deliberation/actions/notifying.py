@@ -1,0 +1,269 @@
+"""Notifications about opinions and resolutions, and their recipients.
+
+The sentences are stored and read to residents, so they are Chinese whatever language the worker uses.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+from datetime import date, datetime
+from typing import Any
+
+from django.db.models import Exists, OuterRef, Q
+from django.utils.translation import gettext as _
+from django.utils.translation import override
+
+from mulin.apps.deliberation.actions.resolution_transaction import ResolutionTransaction, resolution_transaction
+from mulin.apps.deliberation.models import (
+    Duty,
+    Motion,
+    Opinion,
+    Remark,
+    Resolution,
+    ResolutionObjection,
+    ResolvedMatter,
+    Speech,
+)
+from mulin.apps.deliberation.rules.resolution import EXPLAINED
+from mulin.core.gate import SYSTEM
+from mulin.core.meetings import audience, rules
+from mulin.core.meetings.audience import AgendaTopics, Recipient, format_for_quoting, shorten_title
+from mulin.core.meetings.models import AgendaItem, Attendance
+from mulin.core.notifications import direct_recipients, private_notices
+from mulin.core.notifications.actions import NO_DETAILS, Addressee, MessageDetails
+from mulin.core.notifications.contacts import Contact
+from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
+from mulin.core.publications.news import format_chinese_date
+from mulin.core.records.days import end_of_day, to_local_date
+
+APP = "deliberation"
+POSTED, DUE = "resolution.posted", "resolution.due"  # kinds of message that later steps overtake
+TITLE = 20  # characters of a resolution that name it in a provider's template
+_ITEMS = AgendaItem.objects.values_list(
+    "meeting__thread__number", "order", "meeting", Exists(Attendance.objects.filter(meeting=OuterRef("meeting")))
+)
+
+
+def _list_seat_recipients(seat: Attendance, place_path: str) -> Iterator[Recipient]:
+    """Yield the recipient for a seat: its person, or else the unit it represents."""
+    if seat.person:
+        yield Recipient(direct_recipients.build_person_addressee(seat.person))
+    elif unit := seat.office.group if seat.office else seat.unit:
+        yield Recipient(direct_recipients.build_unit_addressee(unit, place_path))
+
+
+def format_objection_number(row: ResolutionObjection) -> str:
+    """Return the number under which an objector who is not a known resident appears in the call list."""
+    return f"{row.resolution.thread.number}.{row.order}"
+
+
+def _build_objector_recipient(row: ResolutionObjection) -> Recipient:
+    if row.person:
+        return Recipient(direct_recipients.build_person_addressee(row.person))
+    return Recipient(
+        Addressee(format_objection_number(row), None, row.resolution.place_path, phone=bool(row.phone)), APP
+    )
+
+
+def get_objector_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
+    """Return each objector's name and phone number, keyed by objection number."""
+    rows = ResolutionObjection.objects.filter(resolution__thread__number__in={one.partition(".")[0] for one in numbers})
+    return {
+        format_objection_number(row): Contact(row.name or _("不留名"), "", row.phone, row.uuid)
+        for row in rows.select_related("resolution__thread")
+    }
+
+
+def list_participant_recipients(topics: AgendaTopics) -> Iterator[Recipient]:
+    """Yield everyone who spoke, moved, gave an opinion, objected or holds a duty on these topics, at any meeting."""
+    items = _list_attended_items(topics)
+    motions = _list_item_values(items, Motion, "pk", "mover", "seconder")
+    took_part = {seat for _pk, *seats in motions for seat in seats}
+    took_part.update(seat for model in (Speech, Opinion, Remark) for (seat,) in _list_item_values(items, model, "seat"))
+    if took_part:
+        for seat in Attendance.objects.filter(pk__in=took_part - {None}).select_related("person").order_by("pk"):
+            yield from _list_seat_recipients(seat, topics.place_path)
+    resolved = Q(resolution__motion__in=[pk for pk, *_seats in motions]) if motions else Q()
+    if motions or topics.numbers:
+        for duty in (
+            Duty.objects.filter(resolved | Q(number__in=topics.numbers)).prefetch_related("owner").order_by("pk")
+        ):
+            yield Recipient(direct_recipients.build_unit_addressee(duty.owner, topics.place_path))
+    if motions:
+        objections = ResolutionObjection.objects.filter(resolved).select_related("person", "resolution__thread")
+        yield from map(_build_objector_recipient, objections.order_by("pk"))
+
+
+def _list_attended_items(topics: AgendaTopics) -> set[tuple[int, int]]:
+    """Return (meeting, order) of these agenda items and others on the same matters, if anybody attended."""
+    rows = list(_ITEMS.filter(about__in=topics.numbers)) if topics.numbers else []
+    if rest := set(topics.items) - {row[:2] for row in rows}:
+        rows += [row for row in _ITEMS.filter(meeting__thread__number__in={one[0] for one in rest}) if row[:2] in rest]
+    return {(meeting, order) for _number, order, meeting, sat in rows if sat}
+
+
+def _list_item_values(items: set[tuple[int, int]], model: type[Any], *columns: str) -> list[tuple[Any, ...]]:
+    """Return the given columns of a model's rows that belong to these agenda items."""
+    if not items:
+        return []
+    rows = model.objects.filter(meeting__in={meeting for meeting, _order in items})
+    return [row[2:] for row in rows.values_list("meeting", "order", *columns) if row[:2] in items]
+
+
+def _notify_resolution_audience(
+    held: ResolutionTransaction,
+    news: str,
+    short: ShortMessage,
+    *,
+    on_matters: Iterable[str] = (),
+    details: MessageDetails = NO_DETAILS,
+) -> None:
+    """Send news of a resolution to everyone concerned with its agenda item or its matters.
+
+    `on_matters` are matters on which the same news was just written: their speakers already hear of it
+    there and are skipped.
+    """
+    row = held.row
+    state = rules.fold_meeting_entries(held.writer.list_thread_entries(row.meeting.thread))
+    assert state is not None  # noqa: S101  the row exists only behind its first entry
+    numbers = [number for number in on_matters if number]
+    told = (
+        {one.key for one in audience.list_meeting_recipients(row.meeting, state, (), numbers) if one.follows_matter}
+        if numbers
+        else set()
+    )
+    everybody = audience.list_meeting_recipients(row.meeting, state, [row.motion.order], held.state.matters)
+    text = f"决议“{shorten_title(row.text, 40)}”{news}"
+    details = replace(details, short=replace(short, title=short.title or shorten_title(row.text, TITLE)))
+    others = [one for one in everybody if one.key not in told]
+    audience.notify_recipients(others, about=row.thread.number, text=text, now=held.writer.now, details=details)
+
+
+def _describe_duties(rows: Iterable[Duty]) -> str:
+    return "；".join(
+        f"{one.owner.name}{format_chinese_date(one.due_on)}前{format_for_quoting(one.what)}" for one in rows
+    )
+
+
+def _withdraw_waiting(held: ResolutionTransaction, *kinds: str) -> None:
+    for kind in kinds:
+        private_notices.withdraw_pending_notes([held.row.thread.number], now=held.writer.now, kind=kind)
+
+
+def announce_corrected_period(held: ResolutionTransaction, last: date) -> None:
+    """Tell the people concerned the last day for objections after the day of posting was corrected."""
+    _withdraw_waiting(held, POSTED)
+    where, ends = format_for_quoting(held.state.posted_where), end_of_day(last)
+    if ends <= held.writer.now:
+        news, short = (
+            f"公示到{format_chinese_date(last)}，已经满了。",
+            ShortMessage(f"决议公示到{format_chinese_date(last)}，已经满了"),
+        )
+    else:
+        news = f"贴在{where}，公示到{format_chinese_date(last)}。有异议可以到窗口说、写条子，或者在网上提。"
+        short = ShortMessage(
+            f"决议公示改到{format_chinese_date(last)}，可提异议",
+            TemplateKind.ANSWER,
+            event="可提异议",
+            when=last,
+            place=where,
+        )
+    details = MessageDetails(kind=POSTED, until=ends if ends > held.writer.now else None)
+    _notify_resolution_audience(held, f"张贴的日子更正了：{news}", short, details=details)
+
+
+def notify_resolution_posted(held: ResolutionTransaction) -> None:
+    """Notify the people concerned that a resolution is posted and open to objections."""
+    state = held.state
+    assert state.posted_until is not None  # noqa: S101  it was just posted
+    news = f"决议公示到{format_chinese_date(state.posted_until)}，可提异议"
+    short = ShortMessage(
+        news,
+        TemplateKind.ANSWER,
+        event="可提异议",
+        when=state.posted_until,
+        place=format_for_quoting(state.posted_where),
+    )
+    where = f"贴在{format_for_quoting(state.posted_where)}，公示到{format_chinese_date(state.posted_until)}。"
+    details = MessageDetails(kind=POSTED, until=end_of_day(state.posted_until))
+    _notify_resolution_audience(held, f"{where}有异议可以到窗口说、写条子，或者在网上提。", short, details=details)
+
+
+def notify_resolution_in_force(held: ResolutionTransaction) -> None:
+    """Notify the people concerned that a resolution is in force, listing each duty's unit and deadline."""
+    _withdraw_waiting(held, POSTED)
+    numbers = {duty.number for duty in held.state.duties.values()}
+    duties = _describe_duties(held.row.duties.select_related("owner").order_by("due_on", "pk"))
+    _notify_resolution_audience(
+        held,
+        f"生效了：{duties}。",
+        ShortMessage("决议生效了", note=duties),
+        on_matters=numbers if len(numbers) == 1 else (),
+    )
+
+
+def notify_duty_done(held: ResolutionTransaction, name: str, how: str = "") -> None:
+    """Notify the people concerned that a duty of a resolution is done."""
+    duty, today = held.state.duties[name], to_local_date(held.writer.now)
+    if not any(one.due <= today for one in held.state.left):
+        _withdraw_waiting(held, DUE)
+    short = ShortMessage("决议里的这一项办完了", title=shorten_title(duty.what, TITLE), note=format_for_quoting(how))
+    _notify_resolution_audience(
+        held, f"里的“{shorten_title(duty.what)}”办完了。{format_for_quoting(how)}", short, on_matters=[duty.number]
+    )
+
+
+def notify_duties_unfeasible(held: ResolutionTransaction, number: str) -> None:
+    """Notify that a matter's open duties end undone: its unit explained why, and nobody objected."""
+    left = "；".join(
+        shorten_title(one.what, 30) for one in held.state.duties.values() if one.number == number and not one.done
+    )
+    if left:
+        short = ShortMessage("决议里的这一项办不了", title=shorten_title(left, TITLE), note=f"原因见{number}")
+        _notify_resolution_audience(held, f"里的“{left}”办不了，原因写在 {number} 上。", short, on_matters=[number])
+
+
+def notify_resolution_revoked(held: ResolutionTransaction, on_matters: Iterable[str]) -> None:
+    """Notify the people concerned that a resolution was revoked, and why."""
+    _withdraw_waiting(held, POSTED, DUE)
+    _notify_resolution_audience(
+        held,
+        f"撤销了：{format_for_quoting(held.state.why)}。",
+        ShortMessage("决议撤销了", note=format_for_quoting(held.state.why)),
+        on_matters=on_matters,
+    )
+
+
+def send_due_duty_reminders(*, now: datetime) -> None:
+    """Send one reminder for each duty that has reached its deadline and is not done."""
+    ended = ResolvedMatter.objects.filter(resolution=OuterRef("resolution"), number=OuterRef("number"), state=EXPLAINED)
+    due = Duty.objects.filter(
+        resolution__state=Resolution.State.IN_FORCE, done_at=None, reminded_at=None, due_on__lte=to_local_date(now)
+    ).exclude(Exists(ended))
+    for number in sorted(set(due.values_list("resolution__thread__number", flat=True))):
+        with resolution_transaction(number, by=SYSTEM, now=now) as held:
+            rows = due.filter(resolution=held.row)
+            if duties := _describe_duties(rows.select_related("owner").order_by("pk")):
+                rows.update(reminded_at=now)
+                short = ShortMessage("决议定的日子到了，还没办完", note=duties)
+                _notify_resolution_audience(
+                    held, f"定的日子到了，还没有记办完：{duties}。", short, details=MessageDetails(kind=DUE)
+                )
+
+
+def notify_opinion_answered(row: Opinion, now: datetime) -> None:
+    """Notify the author of an opinion whether it was adopted, and why."""
+    with override("zh-hans"):
+        text = f"您在“{shorten_title(row.meeting.title)}”上提的意见，{row.get_answer_display()}：{format_for_quoting(row.reason)}。"
+    audience.notify_recipients(
+        _list_seat_recipients(row.seat, row.meeting.place_path), about=row.meeting.thread.number, text=text, now=now
+    )
+
+
+def notify_objection_answered(row: ResolutionObjection, now: datetime) -> None:
+    """Notify an objector of the answer to the objection."""
+    with override("zh-hans"):
+        answer = f"{row.get_answer_display()}：{format_for_quoting(row.reason)}。"
+    text = f"您对决议“{shorten_title(row.resolution.text, 40)}”的异议有答复了。{answer}"
+    audience.notify_recipients([_build_objector_recipient(row)], about=row.resolution.thread.number, text=text, now=now)

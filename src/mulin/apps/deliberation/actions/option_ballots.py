@@ -1,0 +1,87 @@
+"""Ballots on spending options: setting the options and their costs, entering ballots and correcting one."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import AbstractContextManager
+from datetime import datetime
+from typing import Any
+from uuid import UUID
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.deliberation.actions.room_transaction import RoomTransaction, room_transaction
+from mulin.apps.deliberation.rules import option_ballots
+from mulin.apps.deliberation.rules.state import OptionPoll
+from mulin.core.gate import Viewer
+from mulin.core.meetings.queries.name_matching import list_seats_of_logins
+from mulin.core.refusals import require
+
+
+def set_spending_options(
+    *,
+    number: str,
+    item: int,
+    money: int,
+    options: Sequence[tuple[str, int]],
+    by: Viewer,
+    now: datetime,
+    most: int = 0,
+    anew: bool = False,
+    act: UUID | None = None,
+    at: datetime | None = None,
+) -> OptionPoll:
+    """Set an item's budget and its options with their costs, in fen; `anew` discards the earlier ballots."""
+    facts = {"money": money, "options": [*map(list, options)], "most": most, "anew": anew}
+    return _apply_ballot_event(
+        room_transaction(number, by=by, now=now, act=act, at=at), item, "options_listed", lambda _room: facts
+    )
+
+
+def _apply_ballot_event(
+    held: AbstractContextManager[RoomTransaction],
+    item: int,
+    verb: str,
+    facts: Callable[[RoomTransaction], Mapping[str, Any]],
+) -> OptionPoll:
+    """Write one ballot entry unless it is a replay; refuse if the recorder is recused from the item."""
+    with held as room:
+        if not room.is_replay:
+            aside = {name for name, seat in room.outer.state.seats.items() if item in seat.conflicts}
+            hers = aside and aside & list_seats_of_logins(room.outer.meeting, [room.outer.writer.by.ref])
+            require(not hers, _("这个议题您要回避，请另一位同事登录来记。"))
+            room.apply_entry(verb, {"item": item, **facts(room)})
+        return option_ballots.get_option_poll(room.state, item)
+
+
+def _parse_ballot_line(room: RoomTransaction, item: int, line: str) -> list[int] | str:
+    slip = option_ballots.parse_option_ballot(line, len(option_ballots.get_option_poll(room.state, item).options))
+    return slip if isinstance(slip, str) else list(slip)
+
+
+def record_option_ballots(
+    *, number: str, item: int, text: str, by: Viewer, now: datetime, act: UUID | None = None, at: datetime | None = None
+) -> OptionPoll:
+    """Record ballots on spending options, one per line, all or none."""
+    held, lines = room_transaction(number, by=by, now=now, act=act, at=at), filter(str.strip, text.splitlines())
+    return _apply_ballot_event(
+        held, item, "slips_typed", lambda room: {"slips": [_parse_ballot_line(room, item, line) for line in lines]}
+    )
+
+
+def correct_option_ballot(
+    *,
+    number: str,
+    item: int,
+    slip: int,
+    text: str,
+    by: Viewer,
+    now: datetime,
+    act: UUID | None = None,
+    at: datetime | None = None,
+) -> OptionPoll:
+    """Correct one ballot on spending options; the ticks first entered stay in the register."""
+    held = room_transaction(number, by=by, now=now, act=act, at=at)
+    return _apply_ballot_event(
+        held, item, "slip_corrected", lambda room: {"slip": slip, "ticks": _parse_ballot_line(room, item, text)}
+    )

@@ -1,0 +1,112 @@
+"""Correcting a mistyped vote count, and reopening a motion whose vote was invalid."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+from uuid import UUID
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.deliberation.actions.resolutions import revoke_resolution
+from mulin.apps.deliberation.actions.room_transaction import RoomTransaction, room_transaction
+from mulin.apps.deliberation.models import Motion, Resolution
+from mulin.apps.deliberation.rules import speaking_queue, state, vote_counts
+from mulin.core.events import SittingChanged
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.meetings.actions.results import correct_item_result
+from mulin.core.meetings.actions.scheduling import clean_long_text
+from mulin.core.meetings.queries.name_matching import list_seats_of_logins, list_viewer_names
+from mulin.core.meetings.rules import ChannelCount
+from mulin.core.refusals import Changed, Refusal
+
+LONGEST_REASON = 200
+ELECTION_KEYWORDS = (
+    "选",
+    "推荐",
+    "推举",
+    "提名",
+    "担任",
+    "聘",
+    "罢免",
+)  # a motion has no list of candidates, only its words
+VOID_VOTE_REASON = "表决时在场的人数不对，这次表决不算，下次重议。"
+
+
+def require_impartial_counter(room: RoomTransaction, motion: state.Motion) -> None:
+    """Refuse a vote count from the motion's mover, a person recused from its item, or a candidate it names."""
+    aside = {name for name, seat in room.outer.state.seats.items() if motion.item in seat.conflicts}
+    if list_seats_of_logins(room.outer.meeting, [room.outer.writer.by.ref]) & {motion.mover, *aside}:
+        raise Refusal(_("这个动议是您提的，或者您要回避，票数请另一位同事登录来记。"))
+    subject = f"{room.outer.state.items[motion.item].title} {motion.text}"
+    if any(word in subject for word in ELECTION_KEYWORDS) and any(
+        name in subject for name in list_viewer_names(room.outer.writer.by)
+    ):
+        raise Refusal(_("这次表决的人选里有您，票数请另一位同事登录来记。"))
+
+
+def correct_vote_count(
+    *,
+    number: str,
+    motion: UUID,
+    counts: Sequence[ChannelCount],
+    reason: str,
+    by: Viewer,
+    now: datetime,
+    based_on: int | None = None,
+    act: UUID | None = None,
+    at: datetime | None = None,
+) -> Motion:
+    """Correct mistyped vote figures until the minutes are confirmed; old and new figures both stay public.
+
+    Where the verdict turns, the result of the item says so and those concerned are told.
+
+    Raises
+    ------
+    Changed
+        More counts were replaced than `based_on` says.
+    """
+    said = clean_long_text(reason, LONGEST_REASON)
+    with room_transaction(number, by=by, now=now, act=act, at=at) as room:
+        if not room.is_replay:
+            moved = room.state.motions.get(str(motion))
+            if moved is None or moved.vote is None:
+                raise Refusal(_("这个动议还没有记过票数。"))
+            if based_on not in {None, len(moved.earlier)}:
+                raise Changed(_("您打开以后，有人改过票数。请对照上面新的票数再保存一次。"))
+            require_impartial_counter(room, moved)
+            # The corrected figures are judged against the attendance at the time of the original vote.
+            made = vote_counts.compute_vote(room.outer.state, moved.item, moved.vote.at, tuple(counts))
+            plain = [vote_counts.serialize_count(one) for one in counts]
+            room.apply_entry(
+                "count_corrected",
+                {"motion": str(motion), "counts": plain, "reason": said, **vote_counts.serialize_vote_figures(made)},
+            )
+            if made.passed != moved.vote.passed and not moved.amends:
+                if Resolution.objects.filter(motion__uuid=motion).exclude(state=Resolution.State.REVOKED).exists():
+                    raise Refusal(_("照新的票数，动议没有通过。它已经立成决议，请先撤销决议，再更正。"))
+                verdict = "通过" if made.passed else "没有通过"
+                correct_item_result(room.outer, moved.item, f"票数更正以后，动议{verdict}：{moved.text}")
+        return Motion.objects.get(uuid=motion)
+
+
+def reopen_motion(*, number: str, motion: UUID, by: Viewer, now: datetime, act: UUID | None = None) -> Motion:
+    """Reopen a motion whose vote was invalid; an agenda item already settled is postponed to another meeting."""
+    with room_transaction(number, by=by, now=now, act=act) as room:
+        if not room.is_replay:
+            moved = room.apply_entry("motion_reopened", {"motion": str(motion)}).motions[str(motion)]
+            for row in Resolution.objects.filter(motion__uuid=motion).exclude(state=Resolution.State.REVOKED):
+                revoke_resolution(number=row.thread.number, reason=VOID_VOTE_REASON, by=by, now=now)
+            if not moved.amends:
+                correct_item_result(room.outer, moved.item, VOID_VOTE_REASON, postponed=True)
+        return Motion.objects.get(uuid=motion)
+
+
+def on_sitting_changed(event: SittingChanged) -> None:
+    """Clear the speaking queue and reopen the motions that a broken-off sitting could not validly decide."""
+    with room_transaction(event.meeting, by=SYSTEM, now=event.at) as room:
+        if speaking_queue.list_stale_floor_requests(room.state, room.outer.state):
+            room.apply_entry("queue_cleared", {})
+    for name, moved in room.state.motions.items():
+        if moved.state == "closed" or vote_counts.find_vote_invalidity(room.outer.state, moved):
+            reopen_motion(number=event.meeting, motion=UUID(name), by=SYSTEM, now=event.at)

@@ -1,0 +1,52 @@
+"""Correcting a sign-in that was recorded for the wrong person (记错人了)."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from uuid import UUID
+
+from django.http import HttpResponse
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.core import gate
+from mulin.core.access.views.wrong_person import serve_wrong_person_page
+from mulin.core.meetings import actions
+from mulin.core.meetings.models import Attendance
+from mulin.core.meetings.views.record import build_meeting_subject
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import Action, Link, serve_action
+from mulin.core.workbench.action_pages import get_requested_action
+
+
+@declare_page_access(verb="meeting.call", post=True)
+def correct_sign_in(request: Request, number: str, seat: UUID) -> HttpResponse:
+    """Move a sign-in from a namesake to the right person, or delete the sign-in of somebody who never came."""
+    viewer, now = request.viewer, timezone.now()
+    rows = Attendance.objects.select_related("meeting", "person__place")
+    row = gate.get_visible_or_404(rows, viewer, "read", uuid=seat, meeting__thread__number=number)
+    if "strike" in request.POST or get_requested_action(request) == "strike":
+        subject = replace(
+            build_meeting_subject(row.meeting, lambda: {"seat": row}), url=reverse("deliberation:room", args=[number])
+        )
+        action = Action(
+            _("删除签到"),
+            lambda _form: actions.remove_sign_in(number=number, seat=seat, by=viewer, now=now),
+            note=_("到会的人数少一位，别人的号码不变。已经表决过的重新核算，人数或者票数对不上的要重新表决。"),
+            success=_("已删除%(name)s的签到。") % {"name": row.name},
+            intro="deliberation/strike_seat_intro.html",
+        )
+        return serve_action(request, subject, action)
+    return serve_wrong_person_page(
+        request,
+        replace(build_meeting_subject(row.meeting), url=reverse("deliberation:meeting", args=[number])),
+        _("更正签到人"),
+        what=row.meeting.title,
+        was=f"{row.name} · {row.person.place.title}" if row.person else row.name,
+        then=[_("到会的人数不变；这个座位上的发言和表决还算在这个座位上。")],
+        move=lambda person, _form: actions.correct_seat_holder(
+            number=number, seat=seat, person=person, by=viewer, now=now
+        ),
+        instead=Link(_("删除签到"), "?do=strike", "trash-2", _("这个签到没有对应的人？")),
+    )

@@ -1,0 +1,81 @@
+"""A submitted act of the meeting room, from a form or a device that was offline, and its outcomes."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from functools import cached_property
+from typing import Any
+from uuid import UUID
+
+from mulin.apps.deliberation.queries.attendees import get_attendee_by_name, list_room_attendees
+from mulin.core.gate import Viewer
+from mulin.core.meetings import queries as meetings
+from mulin.core.meetings import rules
+from mulin.core.meetings.models import Meeting
+from mulin.core.refusals import Refusal
+
+
+@dataclass(frozen=True)
+class ActResult:
+    """The success message of an act in the meeting room, with the `seat` of a person just signed in."""
+
+    said: str
+    seat: str = ""
+
+
+class Choices(Refusal):
+    """A refusal that asks the user to pick among options, each with a key, a name and a distinguishing note."""
+
+    def __init__(self, said: str, choices: Sequence[tuple[str, str, str]]) -> None:
+        super().__init__(said)
+        self.choices = [{"key": key, "name": name, "note": str(note)} for key, name, note in choices]
+
+
+class Rest(Refusal):
+    """A refusal after partial success; `values` is the input that remains in the form."""
+
+    def __init__(self, said: str, values: Mapping[str, str]) -> None:
+        super().__init__(said)
+        self.values = values
+
+
+@dataclass(frozen=True)
+class SubmittedAct:
+    """A submitted act of the meeting room; `at` precedes `now` if the device was offline."""
+
+    meeting: Meeting
+    data: Mapping[str, Any]
+    by: Viewer
+    now: datetime
+    at: datetime
+    act: UUID
+
+    @property
+    def number(self) -> str:
+        """The meeting's register number."""
+        return self.meeting.thread.number
+
+    @property
+    def how(self) -> dict[str, Any]:
+        """Return the keyword arguments that every meeting room action takes."""
+        return {"number": self.number, "by": self.by, "now": self.now, "at": self.at, "act": self.act}
+
+    @cached_property
+    def state(self) -> rules.MeetingState:
+        """Return the meeting's state, computed from its entries."""
+        return meetings.load_meeting_state(self.meeting)
+
+    @property
+    def item(self) -> int:
+        """Return the number of the agenda item, or 0 for none."""
+        return self.data.get("item") or 0
+
+    def seat(self) -> UUID:
+        """Return the uuid of the seat that the form names, directly or by the attendee's name or number."""
+        if self.data.get("seat"):
+            return UUID(str(self.data["seat"]))
+        return get_attendee_by_name(
+            list_room_attendees(self.meeting, self.state, self.by, self.now), self.data["who"]
+        ).uuid

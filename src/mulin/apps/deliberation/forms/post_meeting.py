@@ -1,0 +1,183 @@
+"""Forms for after a meeting: duties, posting a resolution, answers to opinions, the minutes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import Any
+from uuid import UUID
+
+from django import forms
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.deliberation.models import Opinion
+from mulin.core.forms.fields import AmountField, DayField, MomentField, TokenForm
+from mulin.core.groups.models import Group
+from mulin.core.meetings.models import Attendance
+
+Choices = Sequence[tuple[str, str]]
+
+
+def set_field_choices(form: forms.Form, name: str, choices: Choices) -> None:
+    field: Any = form.fields[name]
+    field.choices = choices
+
+
+class CreateResolutionForm(TokenForm):
+    """The form that turns a passed motion into a resolution and names further matters that it settles."""
+
+    motion = forms.ChoiceField(label=_("通过的动议"))
+    matters = forms.CharField(
+        label=_("其他关联事项"),
+        required=False,
+        max_length=400,
+        help_text=_("填写编号，用空格隔开；议题已关联的事项不用填"),
+    )
+
+    def __init__(self, *args: Any, motions: Choices, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        set_field_choices(self, "motion", motions)
+
+    def clean_matters(self) -> list[str]:
+        """Split the typed matter numbers at spaces and commas."""
+        return str(self.cleaned_data["matters"]).replace("，", " ").replace("、", " ").replace(",", " ").split()
+
+
+class DutyForm(TokenForm):
+    """The form for a resolution's duty: task, responsible unit, deadline, budget and related matter."""
+
+    what = forms.CharField(label=_("办理内容"), max_length=300)
+    owner = forms.ModelChoiceField(
+        label=_("承办单位"), queryset=Group.objects.none(), to_field_name="uuid", empty_label=_("请选一家")
+    )
+    due = DayField(label=_("办理时限"), planned=True, help_text=_("公示满了才开始办，请把公示的日子算进去"))
+    budget = AmountField(label=_("预算（元）"), required=False, allow_zero=True, empty=0)
+    matter = forms.ChoiceField(label=_("关联事项"), required=False)
+
+    def __init__(self, *args: Any, units: Sequence[Group], matters: Iterable[tuple[str, str]], **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        owner: Any = self.fields["owner"]
+        owner.queryset = Group.objects.filter(pk__in=[unit.pk for unit in units]).order_by("place_path", "name")
+        choices = [*matters]
+        matter: Any = self.fields["matter"]
+        matter.choices = [*choices, ("", _("不关联事项"))]
+        matter.initial = choices[0][0] if choices else ""
+
+
+class DeleteDutyForm(TokenForm):
+    """The form for choosing a wrongly entered duty to delete."""
+
+    duty = forms.TypedChoiceField(label=_("分工"), coerce=UUID, widget=forms.RadioSelect)
+
+    def __init__(self, *args: Any, duties: Choices, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        set_field_choices(self, "duty", duties)
+
+
+class PostResolutionForm(TokenForm):
+    """The form for where and when a resolution was posted, with an optional photo."""
+
+    where = forms.CharField(label=_("张贴位置"), max_length=200, help_text=_("例如：居委会门口公开栏、3 幢楼下"))
+    photo = forms.FileField(label=_("现场照片"), required=False, help_text=_("拍下贴好的样子，公开作证"))
+    posted_at = MomentField(
+        label=_("张贴时间"), required=False, help_text=_("空着就是现在。公示满以前到期的，顺延到公示满的那天")
+    )
+
+
+class DutyDoneForm(TokenForm):
+    """The form for choosing a duty that belongs to no matter and reporting how it was done."""
+
+    duty = forms.ChoiceField(label=_("分工"))
+    text = forms.CharField(label=_("办理情况（公开）"), max_length=2000, widget=forms.Textarea(attrs={"rows": 3}))
+
+    def __init__(self, *args: Any, duties: Choices, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        set_field_choices(self, "duty", duties)
+
+
+class DutyReportForm(TokenForm):
+    """The form for reporting how a duty was done, on that duty's own page."""
+
+    text = forms.CharField(label=_("办理情况（公开）"), max_length=2000, widget=forms.Textarea(attrs={"rows": 3}))
+
+
+class RevokeResolutionForm(TokenForm):
+    """The form for the public reason for revoking a resolution."""
+
+    reason = forms.CharField(
+        label=_("撤销原因和依据（公开）"), max_length=2000, widget=forms.Textarea(attrs={"rows": 2})
+    )
+
+
+class TokenOnlyForm(TokenForm):
+    """A form with only a form token, for an action that needs just a button."""
+
+
+class OpinionAnswerForm(TokenForm):
+    """The form for answering an opinion: adopted, partly adopted or refused, always with a reason."""
+
+    answer = forms.ChoiceField(label=_("处理结果"), choices=Opinion.Answer.choices, widget=forms.RadioSelect)
+    reason = forms.CharField(
+        label=_("理由（公开）"),
+        max_length=4000,
+        widget=forms.Textarea(attrs={"rows": 3}),
+        help_text=_("采纳了哪些、怎么用，或者为什么没有采纳；不写提意见的人是谁"),
+    )
+
+
+class SeatsForm(TokenForm):
+    """A base form whose choice fields list a meeting's attendees."""
+
+    def __init__(self, *args: Any, seats: Sequence[Attendance], **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        names = [(str(seat.uuid), f"{seat.name} · {seat.get_capacity_display()}") for seat in seats]
+        for name in {"seat", "signed", "refused"} & self.fields.keys():
+            set_field_choices(self, name, names)
+
+
+class MinutesObjectionForm(SeatsForm):
+    """The form for an attendee's objection to the minutes."""
+
+    seat = forms.ChoiceField(label=_("提出人（不公开）"))
+    text = forms.CharField(label=_("异议内容（公开）"), max_length=4000, widget=forms.Textarea(attrs={"rows": 3}))
+
+
+class ConfirmMinutesForm(SeatsForm):
+    """The form for which attendees signed the minutes and which refused to."""
+
+    version = forms.IntegerField(widget=forms.HiddenInput)
+    signed = forms.MultipleChoiceField(label=_("已签字"), required=False, widget=forms.CheckboxSelectMultiple)
+    refused = forms.MultipleChoiceField(label=_("拒绝签字"), required=False, widget=forms.CheckboxSelectMultiple)
+
+
+class AnnotateMinutesForm(TokenForm):
+    """The form for a note appended to confirmed minutes."""
+
+    text = forms.CharField(
+        label=_("补充说明（公开）"),
+        max_length=4000,
+        widget=forms.Textarea(attrs={"rows": 3}),
+        help_text=_("确认过的纪要不再改；说明附在后面，不写住户的名字"),
+    )
+
+
+class FollowUpMeetingForm(TokenForm):
+    """The form for the procedure and title of a follow-up meeting on the same matters."""
+
+    procedure = forms.ChoiceField(label=_("会议类别"))
+    title = forms.CharField(label=_("会议名称"), max_length=120)
+
+    def __init__(self, *args: Any, procedures: Choices, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        set_field_choices(self, "procedure", procedures)
+
+
+class MinutesForm(forms.Form):
+    """The form for editing drafted minutes; `based_on`, the version edited, makes a resubmission count once."""
+
+    text = forms.CharField(
+        label=_("会议纪要"),
+        max_length=60_000,
+        widget=forms.Textarea(attrs={"rows": 30}),
+        help_text=_("照会上的记录写好了，请改到说得清楚为止。公开给大家看，不写住户的名字和门牌。"),
+    )
+    based_on = forms.IntegerField(required=False, widget=forms.HiddenInput)

@@ -1,0 +1,32 @@
+"""Meetings attended, as lines of a resident's history at the counter."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from django.urls import reverse
+from django.utils.translation import gettext_lazy
+
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.meetings.models import Attendance
+from mulin.core.people import history
+from mulin.core.people.history import HistoryItem
+from mulin.core.people.models import Person
+
+
+def _list_attended_meetings(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
+    rows = gate.filter_visible(Attendance.objects.filter(person=person), viewer, "list")
+    for seat in rows.select_related("meeting__thread").order_by("-came_at", "-pk")[:most]:
+        yield HistoryItem(
+            at=seat.came_at,
+            what=gettext_lazy("参加的会"),
+            text=seat.meeting.title,
+            stands=str(seat.get_capacity_display()),
+            url=reverse("deliberation:meeting", args=[seat.meeting.thread.number]),
+            wrong=reverse("deliberation:wrong_seat", args=[seat.meeting.thread.number, seat.uuid]),
+        )
+
+
+def register_history() -> None:
+    history.register("meetings", _list_attended_meetings, history.Topic.ACTIVITIES)

@@ -1,0 +1,56 @@
+"""The header and footer data shared by a meeting's printouts, and their formatting of times and long texts."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import date, datetime
+
+from django.utils import dateformat
+from django.utils.translation import gettext as _
+
+from mulin.core.i18n.language import is_english_active
+from mulin.core.meetings.models import Meeting
+from mulin.core.places.queries import choose_duty_phone, find_subdistrict
+from mulin.core.records.days import ZONE
+
+
+@dataclass(frozen=True)
+class MeetingLetterhead:
+    """The header and footer data of a meeting's printouts: community, phone, link, date and register day code."""
+
+    community: str
+    phone: str
+    link: str
+    day: date
+    day_code: str = ""
+
+
+def build_meeting_letterhead(meeting: Meeting, *, link: str, day: date, day_code: str = "") -> MeetingLetterhead:
+    """Build the header and footer data for a meeting's printouts."""
+    return MeetingLetterhead(
+        meeting.place.title, choose_duty_phone(meeting.place, find_subdistrict()), link, day, day_code
+    )
+
+
+MAX_POSTER_TEXT = 600
+
+
+def truncate_for_poster(text: str, most: int = MAX_POSTER_TEXT) -> str:
+    """Truncate a text to fit a poster, ending with a pointer to the full text online."""
+    more = _("……（全文扫码看）")
+    return text if len(text) <= most else text[: most - len(more)] + more
+
+
+def format_meeting_time(at: datetime | None, until: datetime | None = None) -> str:
+    """Format a meeting's date and time, as in 2026年11月28日 星期六 19:00 至 20:40."""
+    if at is None:
+        return ""
+    local = at.astimezone(ZONE)
+    day = dateformat.format(local, "l j F Y" if is_english_active() else "Y年n月j日 l")
+    if until is None:
+        return f"{day} {local:%H:%M}"
+    return _("%(day)s %(from)s 至 %(until)s") % {
+        "day": day,
+        "from": f"{local:%H:%M}",
+        "until": f"{until.astimezone(ZONE):%H:%M}",
+    }

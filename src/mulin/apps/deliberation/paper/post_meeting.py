@@ -1,0 +1,155 @@
+"""Printouts after a meeting: the result poster, objection forms and the poster of commitments kept."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.deliberation.models import Resolution
+from mulin.apps.deliberation.paper.page_layout import MeetingLetterhead, format_meeting_time, truncate_for_poster
+from mulin.apps.deliberation.queries.meeting import AgendaItemSummary, DutyProgress, MeetingPage
+from mulin.core.i18n.language import format_short_date, is_english_active
+from mulin.core.meetings.rules.statutory import POSTING_DAYS
+from mulin.core.records.days import to_local_date
+from mulin.engines import typeset
+
+# The results of consultations hang as long as decisions (Residents' Committees Law, article 34).
+ON_THE_BOARD = ("talk", "council", "hearing")
+
+
+def _build_duty_table(owed: Sequence[DutyProgress]) -> typeset.Table:
+    columns = [typeset.Column(_("做什么"), 5), typeset.Column(_("谁来做"), 5), typeset.Column(_("到哪天"), 4)]
+    return typeset.Table(
+        columns, [(one.duty.what, one.duty.owner.title, format_short_date(one.duty.due_on)) for one in owed]
+    )
+
+
+def _build_posting_blocks(row: Resolution) -> Iterator[typeset.Block]:
+    """Yield the blocks on how to object to a resolution and the answers so far, or on its revocation."""
+    if row.state == Resolution.State.REVOKED:
+        yield typeset.Framed(_("这个决议撤销了"), truncate_for_poster(row.revoked_why), tone="warm")
+    elif row.state in {Resolution.State.PASSED, Resolution.State.POSTED}:
+        until = (
+            _("公示到 %(day)s") % {"day": format_short_date(row.posted_until)} if row.posted_until else _("张贴公示")
+        )
+        yield typeset.Framed(until, _("有异议可以到窗口说、写条子，或者在网上提。每条都答复了，决议才生效。"))
+        for reason in dict.fromkeys(
+            row.objections.exclude(answer="").order_by("order").values_list("reason", flat=True)
+        ):
+            yield typeset.Paragraph(_("答复异议") + _("：") + truncate_for_poster(reason))
+
+
+def build_objection_forms(shown: MeetingPage, frame: MeetingLetterhead, *, count: int) -> list[typeset.SmallForm]:
+    """Build the blank objection forms that are laid out beside a posted result."""
+    fields = [
+        typeset.Blank(_("姓名、门牌")),
+        typeset.Blank(_("电话")),
+        typeset.Blank(_("哪一项决议")),
+        typeset.Blank(_("哪里不同意、为什么"), 4),
+    ]
+    slip = typeset.SmallForm(
+        title=_("异议条"),
+        community=frame.community,
+        meeting=shown.meeting.title,
+        number=shown.meeting.thread.number,
+        fields=fields,
+        rule=_("公示期内交到窗口。每条都答复，不公布名字。"),
+        phone=frame.phone,
+    )
+    return [slip] * count
+
+
+def _build_item_result_blocks(topic: AgendaItemSummary, several: bool) -> Iterator[typeset.Block]:  # noqa: FBT001
+    if several:
+        yield typeset.Heading(topic.item.title)
+    counted = [vote for vote in topic.votes if not vote.amends]
+    for vote in counted:
+        said = _("通过：%(text)s") if vote.passed else _("没有通过：%(text)s")
+        figures = _("应到 %(entitled)s 人。%(words)s") % {"entitled": vote.entitled, "words": vote.words}
+        yield typeset.Framed(
+            said % {"text": truncate_for_poster(vote.text)}, figures, tone="good" if vote.passed else "plain"
+        )
+    if topic.item.disposition and not counted:  # what was voted on says it already
+        yield typeset.Framed(
+            truncate_for_poster(topic.item.disposition), tone="warm" if topic.item.postponed else "good"
+        )
+    if topic.ticked and topic.ticked.state.returned:
+        yield from topic.ticked.result.blocks()
+    for one in topic.opinions:
+        if one.answer and one.text:
+            yield typeset.Framed(
+                truncate_for_poster(one.text), truncate_for_poster(f"{one.label}{_('：')}{one.reason}")
+            )
+    if topic.owed:
+        yield _build_duty_table(topic.owed)
+    for row in topic.resolutions:
+        yield from _build_posting_blocks(row)
+
+
+def build_meeting_result_poster(shown: MeetingPage, frame: MeetingLetterhead) -> typeset.Poster:
+    """Build the wall poster of a meeting's results."""
+    meeting = shown.meeting
+    there = _("%(when)s，到会 %(n)s 人") % {"when": format_meeting_time(meeting.starts_at), "n": shown.total}
+    facts = [(_("时间"), there)]
+    absent = [one.name for one in shown.powers if one.asked and not one.came]
+    if absent:
+        facts.append((_("请了没有到"), "\n".join(absent)))
+    if meeting.kind in ON_THE_BOARD and not any(topic.resolutions for topic in shown.topics):
+        facts.append((_("张贴"), _("至少 %(days)s 天") % {"days": POSTING_DAYS}))
+    blocks: list[typeset.Block] = [typeset.Facts(facts)]
+    for topic in shown.topics:
+        blocks += _build_item_result_blocks(topic, several=len(shown.topics) > 1)
+    return _build_meeting_poster(shown, frame, _("会议结果"), meeting.title, blocks)
+
+
+def build_commitments_poster(shown: MeetingPage, frame: MeetingLetterhead) -> typeset.Poster:
+    """Build the poster that lists a meeting's duties and whether each was carried out."""
+    columns = [
+        typeset.Column(_("我们答应的"), 5),
+        typeset.Column(_("到哪天，谁"), 5),
+        typeset.Column(_("做到了没有"), 4),
+    ]
+    rows = [
+        (one.duty.what, f"{format_short_date(one.duty.due_on)} {one.duty.owner.title}", _describe_duty_progress(one))
+        for topic in shown.topics
+        for one in topic.owed
+    ]
+    blocks: list[typeset.Block] = [
+        typeset.Facts([(_("哪次会定的"), f"{shown.meeting.title}\n{format_meeting_time(shown.meeting.starts_at)}")]),
+        typeset.Table(columns, rows) if rows else typeset.Paragraph(_("这个会没有定下要办的事。")),
+        typeset.Paragraph(_("办完不等于解决。没有解决的，请告诉我们，重新来办。")),
+    ]
+    return _build_meeting_poster(shown, frame, _("兑现情况"), _("我们答应的，我们做到的"), blocks)
+
+
+def _describe_duty_progress(one: DutyProgress) -> str:
+    done = one.duty.done_at
+    said = (
+        f"{one.label}{_('，')}{format_short_date(to_local_date(done))}"
+        if done and one.standing == "done"
+        else one.label
+    )
+    if not one.judged:
+        return said
+    return said + _("；%(n)s 位评了，%(solved)s 位说解决了") % {"n": one.judged, "solved": one.solved}
+
+
+def _build_meeting_poster(
+    shown: MeetingPage, frame: MeetingLetterhead, kind: str, title: str, blocks: Sequence[typeset.Block]
+) -> typeset.Poster:
+    meeting = shown.meeting
+    return typeset.Poster(
+        community=frame.community,
+        kind=kind,
+        title=title,
+        blocks=blocks,
+        signed=meeting.convenor.title if meeting.convenor else "",
+        day=frame.day,
+        phone=frame.phone,
+        link=frame.link,
+        scan=_("扫码看全文和进度"),
+        day_code=frame.day_code,
+        number=meeting.thread.number,
+        english=is_english_active(),
+    )

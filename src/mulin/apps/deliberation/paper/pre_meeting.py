@@ -1,0 +1,180 @@
+"""Printouts before a meeting: the notice poster, the agenda with its material, and the sign-in sheet."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Literal
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.deliberation.paper.page_layout import MeetingLetterhead, format_meeting_time, truncate_for_poster
+from mulin.apps.deliberation.queries.meeting import MeetingPage
+from mulin.core.i18n.language import is_english_active
+from mulin.core.meetings.models import Capacity, Listed
+from mulin.core.meetings.rules import AgendaItemState, Procedure
+from mulin.core.meetings.rules.procedure_text import format_speaking_time
+from mulin.engines import typeset
+
+FIRST_PAGE, PAGE, SPARE = 17, 20, 4  # rows to sign on: on a page, and left for whoever is not on the list
+
+
+def describe_who_may_attend(procedure: Procedure | None) -> str:
+    """Describe in everyday words who votes at a meeting and who may come to listen."""
+    told = {
+        "residents": _("住在这里的人都可以来，成年人都有一票"),
+        "delegates": _("代表和居（村）委会成员表决；大家都可以来听、来说"),
+        "owners": _("业主表决，按人数和专有部分面积计票"),
+        "stakeholders": _("集体经济组织的成年成员；来不了的可以书面委托同一户的成年成员"),
+        "member_delegates": _("成员代表表决；大家都可以来听"),
+        "households": _("每户来一位，一户一票"),
+        "representatives": _("居民代表表决；大家都可以来听")
+        if procedure and procedure.majority
+        else _("代表来说；大家都可以来听"),
+        "members": _("议事会成员表决；大家都可以来听、来说"),
+        "party": _("党员表决；大家都可以来听"),
+        "affected": _("和这件事有关的人都请来；别人也可以来听"),
+    }
+    return told.get(procedure.eligible if procedure else "", _("住在这里的人都可以来，来听来说都行"))
+
+
+def describe_speaking_rules(procedure: Procedure | None) -> str:
+    """Describe a procedure's limits on speaking, and how to be heard without attending."""
+    said = []
+    if procedure and procedure.speeches_each and procedure.speech_seconds:
+        facts = {"times": procedure.speeches_each, "minutes": format_speaking_time(procedure)}
+        said.append(_("每人就一个动议最多说 %(times)s 次，每次 %(minutes)s 分钟，没说过的先说。") % facts)
+    elif procedure and procedure.speech_seconds:
+        said.append(_("每人一次说 %(minutes)s 分钟，没说过的先说。") % {"minutes": format_speaking_time(procedure)})
+    return "".join([*said, _("来不了的打值班电话，我们替您带话。")])
+
+
+def _describe_item_purpose(item: AgendaItemState) -> str:
+    told = {
+        "inform": _("通报一下"),
+        "hear": _("听一听大家的意见"),
+        "decide": _("议一议，定下来"),
+        "evaluate": _("请大家评一评"),
+    }
+    return told.get(item.purpose, "")
+
+
+def build_meeting_notice(
+    shown: MeetingPage, frame: MeetingLetterhead, *, paper: Literal["A4", "A3"] = "A4"
+) -> typeset.Poster:
+    """Build the poster that announces a meeting."""
+    meeting, procedure = shown.meeting, shown.state.procedure
+    facts = [(_("谁可以来"), describe_who_may_attend(procedure))]
+    if shown.state.part:
+        facts.insert(0, (_("哪里的会"), shown.state.part_name))
+    if shown.state.urgent:
+        facts.append((_("临时通知"), shown.state.urgent))
+    asked = [one.name for one in shown.powers if one.asked]
+    if asked:
+        facts.append((_("请到场"), truncate_for_poster("\n".join(asked), 2000)))
+    if shown.delegates and shown.delegates.names:
+        facts.append((_("代表名单"), truncate_for_poster(_("、").join(shown.delegates.names), 2000)))
+    blocks: list[typeset.Block] = [typeset.Paragraph(meeting.notice)] if meeting.notice else []
+    blocks += [
+        typeset.Facts([(_("时间"), format_meeting_time(meeting.starts_at)), (_("地点"), meeting.room)], large=True),
+        typeset.Facts(facts),
+    ]
+    if shown.topics:
+        points = [typeset.Point(topic.item.title, _describe_item_purpose(topic.item)) for topic in shown.topics]
+        blocks += [typeset.Heading(_("议什么")), typeset.Points(points)]
+    blocks += [typeset.Heading(_("怎么说话")), typeset.Paragraph(describe_speaking_rules(procedure))]
+    return typeset.Poster(
+        community=frame.community,
+        kind=str(meeting.get_kind_display()),
+        title=meeting.title,
+        blocks=blocks,
+        signed=meeting.convenor.title if meeting.convenor else "",
+        day=frame.day,
+        phone=frame.phone,
+        link=frame.link,
+        scan=_("扫码看这个会"),
+        day_code=frame.day_code,
+        number=meeting.thread.number,
+        paper=paper,
+        english=is_english_active(),
+    )
+
+
+def _build_material_blocks(shown: MeetingPage) -> Iterator[typeset.Block]:
+    for topic in shown.topics:
+        if topic.item.material or topic.item.files:
+            yield typeset.Heading(_("材料：%(title)s") % {"title": topic.item.title})
+            yield typeset.Paragraph(topic.item.material or _("见附上的文件；网上也能看，扫右上角的码。"))
+
+
+def build_agenda_printout(shown: MeetingPage, frame: MeetingLetterhead) -> typeset.Record:
+    """Build the printed agenda with its reading material, for the people who vote."""
+    meeting, state = shown.meeting, shown.state
+    facts = [(_("时间"), format_meeting_time(meeting.starts_at)), (_("地点"), meeting.room)]
+    if state.procedure is not None:
+        facts.append((_("按什么规矩"), describe_voting_rules(state.procedure)))
+    points = [typeset.Point(topic.item.title, _describe_item_purpose(topic.item)) for topic in shown.topics]
+    return typeset.Record(
+        community=frame.community,
+        title=_("%(title)s：议程和材料") % {"title": meeting.title},
+        number=meeting.thread.number,
+        blocks=[
+            typeset.Facts(facts),
+            typeset.Heading(_("议程")),
+            typeset.Points(points),
+            *_build_material_blocks(shown),
+        ],
+        phone=frame.phone,
+        day=frame.day,
+        link=frame.link,
+        scan=_("扫码看这个会"),
+        english=is_english_active(),
+    )
+
+
+def describe_voting_rules(procedure: Procedure) -> str:
+    """Describe a procedure's quorum and required majority in words."""
+    said = [procedure.title_en if is_english_active() else procedure.title]
+    if procedure.quorum:
+        share = {"of": procedure.quorum.of, "out_of": procedure.quorum.out_of}
+        more = procedure.quorum.strictly
+        said.append(
+            (_("超过应到的 %(of)s/%(out_of)s 到场才能定") if more else _("应到的 %(of)s/%(out_of)s 到场才能定")) % share
+        )
+    if procedure.majority:
+        share = {"of": procedure.majority.of, "out_of": procedure.majority.out_of}
+        more = procedure.majority.strictly
+        said.append((_("超过 %(of)s/%(out_of)s 赞成才算通过") if more else _("%(of)s/%(out_of)s 赞成才算通过")) % share)
+    else:
+        said.append(_("这个会听意见，不表决"))
+    return _("；").join(said)
+
+
+def build_sign_in_sheet(shown: MeetingPage, frame: MeetingLetterhead, roll: Sequence[Listed]) -> typeset.ListSheet:
+    """Build the sign-in sheet, with the names of those entitled to attend and blank rows for others."""
+    meeting = shown.meeting
+    labels = dict(Capacity.choices)
+    rows = [(line.name, str(labels[line.capacity]), "", "") for line in roll]
+    return typeset.ListSheet(
+        title=_("%(title)s：签到") % {"title": meeting.title},
+        community=frame.community,
+        phone=frame.phone,
+        day=frame.day,
+        columns=[
+            typeset.Column(_("姓名"), 4),
+            typeset.Column(_("身份（门牌或单位）"), 5),
+            typeset.Column(_("几点来的"), 2),
+            typeset.Column(_("签名"), 4),
+        ],
+        rows=rows,
+        intro=[f"{format_meeting_time(meeting.starts_at)}　{meeting.room}", _("中途离开的，请在签名旁写上几点走的。")],
+        blank_rows=_round_up_to_full_pages(len(rows) + SPARE) - len(rows),
+        row_mm=12,
+        link=frame.link,
+        scan=meeting.thread.number,
+        english=is_english_active(),
+    )
+
+
+def _round_up_to_full_pages(rows: int) -> int:
+    """Round a number of rows up so that the last page is full."""
+    return FIRST_PAGE + PAGE * -(-max(rows - FIRST_PAGE, 0) // PAGE)

@@ -1,0 +1,97 @@
+"""The result of an agenda item's ballots on spending options: which options the budget pays for."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from functools import cached_property
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.deliberation.rules import option_ballots, room
+from mulin.apps.deliberation.rules.state import STRUCK, VOID, OptionBallot, OptionPoll, Room
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.meetings.models import Meeting
+from mulin.core.parsing import amounts
+from mulin.core.publications import priorities
+from mulin.core.publications.priorities import BudgetResult
+from mulin.core.records.writing import load_thread_entries
+from mulin.engines import budget
+
+
+def format_option_ballot(slip: OptionBallot) -> str:
+    """Format one ballot as its ticked numbers, or as blank, void or deleted."""
+    if isinstance(slip, str):
+        return _("删掉了") if slip == STRUCK else _("废票")
+    return " ".join(map(str, slip)) or _("空白")
+
+
+@dataclass(frozen=True)
+class OptionBallotSummary:
+    """An agenda item's spending options with the ballots cast and their result."""
+
+    title: str
+    state: OptionPoll
+
+    @cached_property
+    def outcome(self) -> budget.Outcome:
+        """Return the budget engine's allocation for these ballots."""
+        return option_ballots.compute_poll_outcome(self.state)
+
+    @cached_property
+    def result(self) -> BudgetResult:
+        """Return the allocation in words, with a note on the number of ballots it rests on."""
+        state = self.state
+        found = priorities.build_budget_result(self.title, [name for name, _cost in state.options], self.outcome)
+        facts = {
+            "voters": state.voters,
+            "n": state.returned,
+            "void": state.slips.count(VOID),
+            "blank": state.slips.count(()),
+        }
+        counted = _("能投票的 %(voters)s 位，收回 %(n)s 张单子，其中空白 %(blank)s 张、作废 %(void)s 张。") % facts
+        return replace(found, notes=[counted, *found.notes])
+
+    @property
+    def money(self) -> str:
+        """Return the budget as it would be typed in the form."""
+        return amounts.format_hundredths(self.state.money)
+
+    @property
+    def lines(self) -> list[str]:
+        """Return the options with their costs as they would be typed in the form."""
+        return [f"{name} {amounts.format_amount(cost)}" for name, cost in self.state.options]
+
+    @property
+    def slips(self) -> list[str]:
+        """Return every ballot as text, in order of entry."""
+        return [format_option_ballot(slip) for slip in self.state.slips]
+
+    @property
+    def motion(self) -> str:
+        """Return a suggested motion that funds the chosen options, or "" if none is chosen."""
+        chosen = [row for row in self.result.rows if row.state == budget.State.CHOSEN]
+        what = _("、").join(_("%(name)s（%(title)s）") % {"name": row.name, "title": row.cost} for row in chosen)
+        return (
+            _("用 %(spent)s办：%(what)s。") % {"spent": amounts.format_amount(self.outcome.spent), "what": what}
+            if chosen
+            else ""
+        )
+
+
+def find_option_ballots(said: Room, order: int, title: str) -> OptionBallotSummary | None:
+    """Return the summary of an agenda item's option ballots, or None if it has no options."""
+    return OptionBallotSummary(title, said.tickings[order]) if order in said.tickings else None
+
+
+def list_settled_priorities(number: str, viewer: Viewer) -> list[BudgetResult]:
+    """Return the option ballot results of a meeting's settled items, for use by other apps."""
+    meeting = gate.filter_visible(Meeting.objects.filter(thread__number=number), viewer, "read").first()
+    if meeting is None:
+        return []
+    held, said = room.compute_meeting_and_room(load_thread_entries(meeting.thread))
+    return [
+        OptionBallotSummary(item.title, one).result
+        for order, one in said.tickings.items()
+        if one.returned and (item := held.items[order]).disposition and not item.postponed
+    ]

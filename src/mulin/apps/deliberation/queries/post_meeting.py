@@ -1,0 +1,105 @@
+"""The work left after a meeting: minutes, answers to opinions, resolutions and a follow-up meeting."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date, datetime
+
+from mulin.apps.deliberation.models import Motion
+from mulin.apps.deliberation.paper.minutes import describe_minutes_status
+from mulin.apps.deliberation.queries.meeting import MeetingRecord, load_meeting_record
+from mulin.apps.deliberation.queries.minutes import draft_minutes
+from mulin.apps.deliberation.queries.room import MotionRow
+from mulin.apps.deliberation.rules import vote_counts
+from mulin.core.meetings import rules
+from mulin.core.meetings.models import Attendance, Meeting, Minutes
+from mulin.core.records.days import to_local_date
+
+
+@dataclass(frozen=True)
+class MeetingFollowUp:
+    """A meeting's minutes, opinions and passed motions, as its organisers need them afterwards."""
+
+    read: MeetingRecord
+    minutes: Minutes | None
+    passed: Sequence[Motion]
+    today: date
+    now: datetime
+
+    @property
+    def meeting(self) -> Meeting:
+        return self.read.meeting
+
+    @property
+    def state(self) -> rules.MeetingState:
+        """Return the meeting's state, computed from its entries."""
+        return self.read.held
+
+    @property
+    def seats(self) -> Sequence[Attendance]:
+        """Return the meeting's attendance rows."""
+        return self.read.seats
+
+    @property
+    def opinions(self) -> int:
+        """Return the number of opinions given at the meeting."""
+        return len(self.read.said.opinions)
+
+    @property
+    def unanswered(self) -> int:
+        """Return the number of opinions not yet answered."""
+        return sum(not one.answer for one in self.read.said.opinions.values())
+
+    @property
+    def over(self) -> bool:
+        """Return whether the meeting has been held."""
+        return self.state.phase in rules.HELD_PHASES
+
+    @property
+    def confirmed(self) -> bool:
+        """Return whether the minutes are confirmed and therefore final."""
+        return self.state.confirmed_at is not None
+
+    @property
+    def standing(self) -> str:
+        """Describe the posted version of the minutes, or how many attendees signed them."""
+        return describe_minutes_status(self.state)
+
+    @property
+    def counted(self) -> list[MotionRow]:
+        """Return the motions that were voted on, with their figures and any doubt about the vote's validity."""
+        return [
+            MotionRow(
+                name,
+                one,
+                "",
+                "",
+                vote_counts.describe_motion_result(self.state, one),
+                vote_counts.find_vote_invalidity(self.state, one),
+            )
+            for name, one in self.read.said.motions.items()
+            if one.vote
+        ]
+
+    @property
+    def open_motions(self) -> list[Motion]:
+        """Return the passed motions that have no resolution yet."""
+        return [row for row in self.passed if not hasattr(row, "resolution")]
+
+    def text(self) -> str:
+        """Return the text of the posted minutes, or else a draft composed from the meeting's record."""
+        return self.minutes.text if self.minutes else draft_minutes(self.read, now=self.now)
+
+
+def load_meeting_follow_up(meeting: Meeting, *, now: datetime) -> MeetingFollowUp:
+    """Load a meeting's record with its latest minutes and its passed motions."""
+    read = load_meeting_record(meeting)
+    passed = Motion.objects.filter(meeting=meeting, state=Motion.State.PASSED, amends=None)
+    return MeetingFollowUp(
+        read=read,
+        minutes=meeting.minutes.order_by("-version").first() if read.held.minutes else None,
+        passed=list(passed.select_related("resolution__thread").order_by("order", "pk")) if read.said.motions else [],
+        today=to_local_date(now),
+        now=now,
+    )

@@ -1,0 +1,105 @@
+"""Finding people to sign in to a meeting, by name, initials, door or card."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import date, datetime
+from uuid import UUID
+
+from django.utils.translation import gettext as _
+
+from mulin.core.access.person_lookup import find_scanned_or_typed_card, name_matches_typed_text
+from mulin.core.gate import Viewer
+from mulin.core.groups.models import Office
+from mulin.core.groups.queries import list_local_offices
+from mulin.core.meetings import queries as meetings
+from mulin.core.meetings.models import Capacity, Listed, Meeting
+from mulin.core.meetings.queries.name_matching import find_resident_by_typed_name
+from mulin.core.people.disambiguation import MOST
+from mulin.core.people.models import Person
+from mulin.core.places.normalization import build_name_key
+from mulin.core.records.days import to_local_date
+
+
+@dataclass(frozen=True)
+class SignInMatch:
+    """A person who can be signed in: from the meeting's list, an office holder, or a local resident."""
+
+    name: str
+    note: str
+    person: Person | None = None
+    office: Office | None = None
+    listed: UUID | None = None
+
+    @property
+    def key(self) -> str:
+        """Return the value by which a form identifies this match."""
+        if self.listed is not None:
+            return f"listed:{self.listed}"
+        if self.office is not None:
+            return f"office:{self.office.uuid}"
+        return f"person:{self.person.uuid}" if self.person else ""
+
+
+def find_people_to_sign_in(
+    typed: str, meeting: Meeting, viewer: Viewer, now: datetime, *, door: str = ""
+) -> list[SignInMatch]:
+    """Return the people who match a name, part of one, initials, a door or a card; entitled ones first, once each."""
+    card = find_scanned_or_typed_card(typed)
+    if card is not None:
+        line = meetings.list_visible_roll(meeting, viewer).filter(person=card.person).first()
+        name, listed = (line.name, line.uuid) if line else (card.person.name, None)
+        return [SignInMatch(name, "", card.person, listed=listed)]
+    person = (
+        find_resident_by_typed_name(f"{typed} {door}", meeting, viewer) if door else None
+    )  # refuses a door that is not hers
+    people = [person] if person else meetings.search_possible_attendees(typed, meeting, viewer)
+    holders = _find_office_holders(typed, meeting, to_local_date(now))
+    found = [*_find_listed_matches(typed, meeting, viewer, people, holders), *holders]
+    known = {comer.person.pk for comer in found if comer.person}
+    found += [SignInMatch(one.name, one.place.title, one) for one in people if one.pk not in known]
+    if person:
+        return [one for one in found if one.person == person][:1]
+    if door:
+        at_home = {one.pk for one in meetings.search_possible_attendees(door, meeting, viewer)}
+        found = [one for one in found if one.person and one.person.pk in at_home] or [
+            one for one in found if not one.person
+        ]
+    key = build_name_key(typed)
+    exact = [one for one in found if build_name_key(one.name) == key]
+    # One more than the limit, so that the caller can tell when there are too many to offer.
+    return (exact or found)[: MOST + 1]
+
+
+def describe_listed_residence(line: Listed) -> str:
+    """Return a listed person's address, or a note of having moved away, to tell namesakes apart."""
+    if line.person is None:
+        return ""
+    return _("登记上已经不在这里住了") if line.person.left_on else str(line.person.place.title)
+
+
+def _find_listed_matches(
+    typed: str, meeting: Meeting, viewer: Viewer, people: list[Person], holders: list[SignInMatch]
+) -> list[SignInMatch]:
+    """Return matches from the meeting's list, leaving out people who are already offered as office holders."""
+    by_office = {"capacity__in": (Capacity.COMMITTEE, Capacity.SUPERVISOR), "name__in": [one.name for one in holders]}
+    rows: list[Listed] = list(meetings.list_visible_roll(meeting, viewer).exclude(**by_office))
+    return [
+        SignInMatch(
+            row.name,
+            f"{row.get_capacity_display()} {describe_listed_residence(row)}".strip(),
+            row.person,
+            listed=row.uuid,
+        )
+        for row in rows
+        if name_matches_typed_text(row.name, typed) or row.person in people
+    ]
+
+
+def _find_office_holders(typed: str, meeting: Meeting, day: date) -> list[SignInMatch]:
+    rows = list_local_offices(meeting.place_path, day).select_related("group", "person")
+    return [
+        SignInMatch(row.holder_name, f"{row.group.title} {_(row.title)}", row.person, office=row)
+        for row in rows
+        if name_matches_typed_text(row.holder_name, typed)
+    ]

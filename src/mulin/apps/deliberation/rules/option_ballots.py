@@ -1,0 +1,131 @@
+"""Rules for polls on an agenda item's spending options, in which members tick the options they want.
+
+The ticks decide nothing. They suggest the text of one motion, which is voted on like any other.
+"""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+from typing import Any
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.deliberation.rules import vote_counts
+from mulin.apps.deliberation.rules.motions import require_votable_item
+from mulin.apps.deliberation.rules.preconditions import get_act_time, require_agenda_item
+from mulin.apps.deliberation.rules.state import STRUCK, VOID, OptionBallot, OptionPoll, Room
+from mulin.core import parsing
+from mulin.core.meetings.rules.state import MeetingEntry, MeetingState
+from mulin.core.parsing import amounts
+from mulin.core.refusals import Refusal, require
+from mulin.engines import budget
+
+SPECIAL_BALLOT_WORDS: dict[str, OptionBallot] = {
+    **dict.fromkeys(("0", "空", "空白", "blank"), ()),
+    **dict.fromkeys(("x", "×", "废", "废票", "void"), VOID),
+    **dict.fromkeys(("删", "删掉", "remove"), STRUCK),
+}
+
+
+def parse_option_ballot(line: str, top: int) -> OptionBallot:
+    """Parse a typed ballot into option numbers; digits may run together only if there are under ten options."""
+    spaced = re.sub("[①-⑳]" if "十" in line else "[①-⑳一二三四五六七八九]", r" \g<0> ", line)
+    text = parsing.normalize_input(spaced).lower()
+    if text in SPECIAL_BALLOT_WORDS:
+        return SPECIAL_BALLOT_WORDS[text]
+    pieces = [piece for piece in re.split(r"[\s,、.。;/+]+", text) if piece]
+    if top < 10:
+        pieces = [one for piece in pieces for one in (piece if piece.isdecimal() else [piece])]
+    numbers = [parsing.convert_chinese_numerals(piece) for piece in pieces]
+    for piece in numbers or [text]:
+        if not re.fullmatch("[0-9]{1,2}", piece) or not 1 <= int(piece) <= top:
+            why = _("“%(typed)s”看不懂：请写 1 到 %(top)s 的号码，用空格分开；空白的写 0，作废的写 x。")
+            raise Refusal(why % {"typed": line.strip()[:30], "top": top})
+    return tuple(sorted(map(int, numbers)))
+
+
+def get_option_poll(room: Room, item: int) -> OptionPoll:
+    """Return an agenda item's poll on spending options, refusing if it has none."""
+    found = room.tickings.get(item)
+    if found is None:
+        raise Refusal(_("这个议题还没有列出选项，请先列。"))
+    return found
+
+
+def _require_open_item(meeting: MeetingState, said: MeetingEntry) -> int:
+    item: int = said.payload["item"]
+    require_agenda_item(meeting, item)
+    require(not meeting.items[item].disposition, _("这个议题已经记了结果，不能再改勾的单子。"))
+    require_votable_item(meeting, item, get_act_time(said))
+    return item
+
+
+def _clean_option_ballot(ticking: OptionPoll, plain: Any) -> OptionBallot:
+    if plain in (VOID, STRUCK):
+        return str(plain)
+    facts = {"typed": " ".join(map(str, plain)), "most": ticking.most}
+    require(set(plain) <= set(range(1, len(ticking.options) + 1)), _("“%(typed)s”里有单子上没有的号码。") % facts)
+    require(len(set(plain)) == len(plain), _("“%(typed)s”里同一个号码写了两次。") % facts)
+    require(
+        not ticking.most or len(plain) <= ticking.most,
+        _("“%(typed)s”超过了 %(most)s 项。单子上真是这样的，请写 x，算作废。") % facts,
+    )
+    return tuple(plain)
+
+
+def _store_option_poll(room: Room, meeting: MeetingState, said: MeetingEntry, ticking: OptionPoll) -> Room:
+    """Store a poll, refusing more ballots than voters; voters who left since the options were listed still count."""
+    item = said.payload["item"]
+    before = get_option_poll(room, item)
+    require(before.at <= get_act_time(said), _("选项后来重新列过，这张单子是原来的，不算。"))
+    voters = max(before.voters, vote_counts.compute_item_headcount(meeting, item, get_act_time(said)).counted)
+    require(
+        ticking.returned <= voters,
+        _("这样就有 %(n)s 张单子，多于能投票的 %(voters)s 位，没有记。请对一对是不是录重了。")
+        % {"n": ticking.returned, "voters": voters},
+    )
+    return replace(room, tickings={**room.tickings, item: replace(ticking, voters=voters)})
+
+
+def apply_options_listed(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
+    """Start a poll with a budget and options; replacing a poll that has ballots requires `anew`."""
+    fact, item = said.payload, _require_open_item(meeting, said)
+    options = [(name, cost) for name, cost in fact["options"]]
+    amounts.validate_costed_options(options, fact["money"])
+    require(0 <= fact["most"] <= len(options), _("最多选几个，不能比选项还多。"))
+    before = room.tickings.get(item)
+    require(
+        fact["anew"] or not (before and before.returned), _("已经录了单子。要重新列，请勾上“录过的单子不算，重新勾”。")
+    )
+    voters = vote_counts.compute_item_headcount(meeting, item, get_act_time(said)).counted
+    ticking = OptionPoll(fact["money"], tuple(options), fact["most"], get_act_time(said), voters)
+    return replace(room, tickings={**room.tickings, item: ticking})
+
+
+def apply_option_ballots_entered(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
+    """Append ballots to a poll on spending options; each gets the next number."""
+    ticking = get_option_poll(room, _require_open_item(meeting, said))
+    slips = [_clean_option_ballot(ticking, plain) for plain in said.payload["slips"]]
+    require(slips, _("还没有写勾了哪几项。"))
+    require(STRUCK not in slips, _("要删掉一张，请用“改一张”。"))
+    return _store_option_poll(room, meeting, said, replace(ticking, slips=(*ticking.slips, *slips)))
+
+
+def apply_option_ballot_corrected(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
+    """Correct or delete one ballot of a poll; the other ballots keep their numbers."""
+    ticking, number = get_option_poll(room, _require_open_item(meeting, said)), said.payload["slip"]
+    require(1 <= number <= len(ticking.slips), _("没有第 %(n)s 张。") % {"n": number})
+    slips = (
+        *ticking.slips[: number - 1],
+        _clean_option_ballot(ticking, said.payload["ticks"]),
+        *ticking.slips[number:],
+    )
+    return _store_option_poll(room, meeting, said, replace(ticking, slips=slips))
+
+
+def compute_poll_outcome(ticking: OptionPoll) -> budget.Outcome:
+    """Compute which options the budget pays for under the ballots so far, most ticks first."""
+    prices = {str(number): cost for number, (_name, cost) in enumerate(ticking.options, 1)}
+    ballots = [map(str, slip) for slip in ticking.slips if not isinstance(slip, str)]
+    return budget.most_ticks(prices, ballots, ticking.money)

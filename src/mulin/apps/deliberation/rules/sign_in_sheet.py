@@ -1,0 +1,106 @@
+"""Parsing a typed paper sign-in sheet: one line per person with name, door, arrival and departure time."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import datetime, time, timedelta
+
+from mulin.core import parsing
+from mulin.core.meetings.rules.pasted_lines import extract_name_and_door
+from mulin.core.places import address
+
+LONGEST_LINE = 200
+_WIDE = str.maketrans("０１２３４５６７８９：", "0123456789:")
+_SPOKEN = "[零一二两三四五六七八九十]{1,3}"
+_GONE = "走了|走|离开|离场|退场|早退|签退"
+_DAY = re.compile(r"(?<!\S)\d{4}[-/.年]\d{1,2}[-/.月]\d{1,2}日?(?!\d)")
+_TIME = re.compile(  # finds what may be a time, and the words about it; `typed` reads it
+    rf"(?P<leaves>(?<!\S)(?:{_GONE}):?(?=\S))?(?P<clock>(?:{parsing.DAY_PART_PATTERN})?"
+    r"(?:(?<!\d)\d{1,2}:\d\d(?::\d\d|分)?"
+    rf"|(?:(?<!\d)\d{{1,2}}|(?<![^\s,，、;；午上晚早]){_SPOKEN})[点时](?:半|[13一三]刻|(?:\d{{1,2}}|{_SPOKEN})分?|钟|整)?"
+    # 18.55 and 1855 only behind a whole door; 1944 and 2005 may be years of birth
+    r"|(?:(?<=\d{3} )|(?<=[号室] ))(?:\d{1,2}\.|(?!19|20[0-2])[012]\d)\d\d(?![-/幢栋室号]))"
+    rf"(?: ?[ap]m)?)(?!\d) ?(?:(?P<left>{_GONE})(?!:?\d)|签到|[来到至])?[-–—~～ ]*",
+    re.IGNORECASE,
+)
+_DIGIT = re.compile(r"\d")
+_APART = re.compile(r"[\s,，、;；]+")
+_JOINED = re.compile(r"([^\x00-\x7f]{2,}?)(\d.*)")  # 王桂芳3-201
+_ONE_NAME = re.compile(r"(?:[^\W\d]|[·•.])+|[A-Za-z .'-]+")
+
+
+@dataclass(frozen=True)
+class Arrival:
+    """One parsed line of a sign-in sheet; `typed` keeps the original line for correction."""
+
+    typed: str
+    who: str
+    door: str = ""
+    came: time | None = None
+    went: time | None = None
+
+    @property
+    def is_one_name(self) -> bool:
+        """Return whether `who` can be a single name, rather than several names or a name with a remark."""
+        return _ONE_NAME.fullmatch(self.who) is not None
+
+
+def _split_name_and_door(words: str) -> tuple[str, str]:
+    parts = [part for part in _APART.split(extract_name_and_door(words) or words) if part]
+    joined = _JOINED.fullmatch(parts[0]) if len(parts) == 1 else None
+    if joined and address.parse_address(joined[2]):
+        return joined[1], joined[2]
+    names = [part for part in parts if not _DIGIT.search(part)] or parts[:1]  # else a door or the number of a card
+    return " ".join(names), " ".join(part for part in parts if part not in names)
+
+
+def _extract_times(line: str) -> tuple[str, list[tuple[time, bool]]]:
+    """Return a line without its times, and each time with whether it is marked as a departure."""
+    times = []
+
+    def take(found: re.Match[str]) -> str:
+        read = parsing.match_time_of_day(found["clock"].lower())
+        if read is None:
+            return found[0]
+        times.append((read.time.replace(second=0), bool(found["leaves"] or found["left"])))
+        return " "
+
+    return _TIME.sub(take, _DAY.sub(" ", line)), times
+
+
+def _is_readable(door: str, times: list[tuple[time, bool]]) -> bool:
+    """Return whether a whole line was parsed: no time is left over and no text follows a complete door number."""
+    first = address.parse_address(door.partition(" ")[0])
+    if first and first.door and address.parse_address(door) is None:
+        return False
+    return len(times) <= 2 and not re.search(r"[:点时]\d|\d[:点时]", door)
+
+
+def parse_sign_in_sheet(sheet: str) -> Iterator[Arrival]:
+    r"""Parse each line of a sign-in sheet that names somebody; a line without a time takes the previous line's.
+
+    >>> [(one.who, one.door, one.came) for one in parse_sign_in_sheet("1. 王桂芳 3-201 18:55\n李志强，3幢202")]
+    [('王桂芳', '3-201', datetime.time(18, 55)), ('李志强', '3幢202', datetime.time(18, 55))]
+    """
+    above: time | None = None
+    for line in filter(None, map(str.strip, sheet.splitlines())):
+        words, times = _extract_times(" ".join(line.translate(_WIDE).split())[:LONGEST_LINE])
+        who, door = _split_name_and_door(words)
+        if not who:
+            continue
+        if len(line) > LONGEST_LINE or not _is_readable(door, times):
+            yield Arrival(line, line[:LONGEST_LINE])  # which is nobody's name, so the line goes back
+            continue
+        came = next((at for at, left in times if not left), None)
+        went = next((at for at, left in times if left), times[1][0] if times[1:] else None)
+        above = above if came is None else came
+        yield Arrival(line, who, door, above, went)
+
+
+def resolve_meeting_time(begins: datetime, at: time) -> datetime:
+    """Return the datetime nearest a meeting's start for a clock time: 7:05 may be evening, 0:30 the next day."""
+    moment = datetime.combine(begins.date(), at, tzinfo=begins.tzinfo)
+    meant = (moment + timedelta(hours=later) for later in ((0, 12, 24) if at.hour < 12 else (0,)))
+    return min(meant, key=lambda one: abs(one - begins))

@@ -1,0 +1,140 @@
+"""Rules of the speaking queue: fewest speeches first, then for and against in turn, then order of request."""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import replace
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.deliberation.rules.preconditions import get_act_time, require_may_debate
+from mulin.apps.deliberation.rules.state import Room, Speech
+from mulin.core.meetings.rules.procedure import Procedure
+from mulin.core.meetings.rules.state import MeetingEntry, MeetingState
+from mulin.core.refusals import require
+
+SIDES = frozenset({"for", "against", "ask"})
+OPPOSITE = {"for": "against", "against": "for"}
+MAX_SPEECH_SECONDS = 24 * 3600
+
+
+def count_speeches_by_seat(room: Room, item: int, motion: str) -> Counter[str]:
+    """Count each attendee's speeches on an agenda item while the given motion was pending."""
+    return Counter(
+        speech.seat
+        for speech in room.speeches.values()
+        if (speech.item, speech.motion, speech.state) == (item, motion, "spoken")
+    )
+
+
+def order_speaking_queue(room: Room, item: int, procedure: Procedure | None) -> list[str]:
+    """Return the pending requests for the floor in speaking order.
+
+    Each position is chosen as if the speakers before it had already spoken.
+    """
+    motion = room.find_pending_motion(item)
+    spoken, waiting, found = count_speeches_by_seat(room, item, motion), room.list_floor_requests(item), []
+    last = _find_last_speaker_side(room, item, motion)
+    alternate = procedure is None or procedure.alternate
+    while waiting:
+        turn = min(
+            waiting,
+            key=lambda name: (
+                spoken[room.speeches[name].seat],
+                alternate and room.speeches[name].side == last,
+                waiting.index(name),
+            ),
+        )
+        waiting.remove(turn)
+        found.append(turn)
+        spoken[room.speeches[turn].seat] += 1
+        last = room.speeches[turn].side if room.speeches[turn].side in OPPOSITE else last
+    return found
+
+
+def _find_last_speaker_side(room: Room, item: int, motion: str) -> str:
+    spoken = [
+        speech
+        for speech in room.speeches.values()
+        if (speech.item, speech.motion, speech.state) == (item, motion, "spoken") and speech.side in OPPOSITE
+    ]
+    return max(spoken, key=lambda speech: speech.spoke_at or speech.asked_at).side if spoken else ""
+
+
+def _require_within_speech_limit(room: Room, meeting: MeetingState, speech: Speech, besides: str = "") -> None:
+    procedure = meeting.procedure
+    if procedure is None or not procedure.speeches_each:
+        return
+    taken = sum(
+        1
+        for name, other in room.speeches.items()
+        if name != besides
+        and other.state != "waived"
+        and (other.item, other.motion, other.seat) == (speech.item, speech.motion, speech.seat)
+    )
+    require(
+        taken < procedure.speeches_each,
+        _("每人就一个动议最多说 %(most)s 次，这位已经说过或排着了。") % {"most": procedure.speeches_each},
+    )
+
+
+def apply_floor_requested(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
+    """Add an attendee's request for the floor to the speaking queue."""
+    fact = said.payload
+    require(fact["side"] in SIDES, _("请选赞成、反对，或者问一问。"))
+    require_may_debate(meeting, fact["seat"], get_act_time(said))
+    speech = Speech(
+        fact["item"], fact["seat"], fact["side"], get_act_time(said), room.find_pending_motion(fact["item"])
+    )
+    require(
+        all(
+            (room.speeches[name].seat, room.speeches[name].item) != (speech.seat, speech.item)
+            for name in room.list_floor_requests(speech.item)
+        ),
+        _("这位已经在排队了。"),
+    )
+    _require_within_speech_limit(room, meeting, speech)
+    return replace(room, speeches={**room.speeches, fact["act"]: speech})
+
+
+def apply_speech_given(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
+    """Record a speech; a speaker who was not in the queue counts as having asked at the same time."""
+    fact, at = said.payload, get_act_time(said)
+    require(fact["side"] in SIDES, _("请选赞成、反对，或者问一问。"))
+    require(0 <= fact["seconds"] <= MAX_SPEECH_SECONDS, _("说话的时间不对。"))
+    require_may_debate(meeting, fact["seat"], at)
+    name = fact["speech"] or fact["act"]
+    waiting = room.speeches.get(name)
+    if fact["speech"]:
+        require(waiting is not None and waiting.state == "asked", _("这位没有在排队，或者已经说过了。"))
+    speech = waiting or Speech(fact["item"], fact["seat"], fact["side"], at, room.find_pending_motion(fact["item"]))
+    require((speech.item, speech.seat) == (fact["item"], fact["seat"]), _("排队的不是这位，或者不是这个议题。"))
+    _require_within_speech_limit(room, meeting, speech, besides=name)
+    gist = fact["gist"]["sealed"] if fact["gist"] else ""
+    after = replace(speech, side=fact["side"], state="spoken", spoke_at=at, seconds=fact["seconds"], gist=gist)
+    return replace(room, speeches={**room.speeches, name: after})
+
+
+def apply_floor_request_withdrawn(room: Room, _meeting: MeetingState, said: MeetingEntry) -> Room:
+    """Mark a request for the floor as withdrawn."""
+    name = said.payload["speech"]
+    speech = room.speeches.get(name)
+    require(speech is not None and speech.state == "asked", _("这位没有在排队，或者已经说过了。"))
+    assert speech is not None  # noqa: S101  asked just above
+    return replace(room, speeches={**room.speeches, name: replace(speech, state="waived")})
+
+
+def list_stale_floor_requests(room: Room, meeting: MeetingState) -> list[str]:
+    """Return the requests for the floor that were still pending when a sitting broke off."""
+    broken = {one.sitting for one in meeting.broken}
+    return [
+        name
+        for name, one in room.speeches.items()
+        if one.state == "asked" and meeting.seats[one.seat].sitting in broken
+    ]
+
+
+def apply_queue_cleared(room: Room, meeting: MeetingState, _said: MeetingEntry) -> Room:
+    """Withdraw the floor requests left from a broken-off sitting, which would block every later vote."""
+    down = {name: replace(room.speeches[name], state="waived") for name in list_stale_floor_requests(room, meeting)}
+    return replace(room, speeches={**room.speeches, **down})

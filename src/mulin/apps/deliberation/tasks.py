@@ -1,0 +1,261 @@
+"""Tasks with deadlines that arise from meetings and resolutions; a step without a set deadline gets a week."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import date, datetime, timedelta
+from functools import partial
+from typing import Any
+from uuid import UUID
+
+from django.db.models import (
+    DateField,
+    DateTimeField,
+    Exists,
+    ExpressionWrapper,
+    F,
+    OuterRef,
+    Q,
+    QuerySet,
+    Subquery,
+)
+from django.db.models.functions import Coalesce
+from django.urls import reverse
+from django.utils.translation import gettext_lazy as _
+from django.utils.translation import pgettext_lazy
+
+from mulin.apps.deliberation.models import Duty, Motion, Opinion, Resolution, ResolutionObjection
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.meetings.models import Invitation, Meeting
+from mulin.core.meetings.queries import HELD_STATES
+from mulin.core.records import tasks
+from mulin.core.records.days import to_local_date
+from mulin.core.records.tasks import TaskType
+
+KEEP, RECORD = "meeting.call", "voice.record"
+DAY, WEEK = timedelta(days=1), timedelta(days=7)
+State, ResolutionState = Meeting.State, Resolution.State
+
+
+def _build_managed_rows_query(model: type[Any], *conditions: Q | Exists) -> Callable[[Viewer, datetime], QuerySet[Any]]:
+    """Return a task query for the rows that meet the conditions in places where the viewer runs meetings."""
+
+    def rows(viewer: Viewer, _now: datetime) -> QuerySet[Any]:
+        return gate.filter_visible(model.objects.filter(viewer.build_scope_filter(KEEP), *conditions), viewer, "list")
+
+    return rows
+
+
+def _build_url_function(name: str, action: str = "") -> Callable[[str], str]:
+    return lambda number: reverse(name, args=[number]) + (f"?do={action}" if action else "")
+
+
+def _add_one_week(day: date) -> date:
+    return day + WEEK
+
+
+def _list_unanswered_invitations(viewer: Viewer, now: datetime) -> QuerySet[Invitation]:
+    rows = Invitation.objects.filter(answer="", meeting__state=State.NOTICED, meeting__starts_at__gt=now)
+    return gate.filter_visible(rows, viewer, "answer")
+
+
+def _list_standalone_duties(viewer: Viewer, _now: datetime) -> QuerySet[Duty]:
+    """Return the open duties without a matter; a duty with a matter is tracked there as a commitment."""
+    rows = Duty.objects.filter(number="", done_at=None, resolution__state=ResolutionState.IN_FORCE)
+    return gate.filter_visible(rows, viewer, "report")
+
+
+def _list_accepted_invitations(viewer: Viewer, now: datetime) -> QuerySet[Invitation]:
+    if not viewer.groups:
+        return Invitation.objects.none()
+    rows = Invitation.objects.filter(unit__uuid__in=viewer.groups, meeting__state=State.NOTICED)
+    return gate.filter_visible(rows.filter(answer__in=["comes", "sends"], meeting__starts_at__gt=now), viewer, "answer")
+
+
+def _list_posted_duties(viewer: Viewer, _now: datetime) -> QuerySet[Duty]:
+    """Return the duties of the viewer's units in posted resolutions, while the units can still object."""
+    if not viewer.groups:
+        return Duty.objects.none()
+    rows = Duty.objects.filter(owner__uuid__in=viewer.groups, resolution__state=ResolutionState.POSTED)
+    return gate.filter_visible(rows, viewer, "list")
+
+
+def _list_posted_resolutions(viewer: Viewer, now: datetime) -> QuerySet[Resolution]:
+    rows = Resolution.objects.filter(
+        viewer.build_scope_filter(RECORD), state=ResolutionState.POSTED, posted_until__gte=to_local_date(now)
+    )
+    return gate.filter_visible(rows, viewer, "list")
+
+
+def _build_meeting_task_types() -> list[TaskType]:
+    each: dict[str, Any] = {"verb": KEEP, "text": "title", "key": "thread__number"}
+    each["pile_url"] = lambda: reverse("meetings:desk")
+    keep = _build_url_function("meetings:keep")
+    opinions = Exists(Opinion.objects.filter(meeting=OuterRef("pk"), answer=""))
+    motions = Exists(Motion.objects.filter(meeting=OuterRef("pk"), state="passed", amends=None, resolution=None))
+    # The thread's due moment is the midnight after the last day.
+    minutes_by = Coalesce(F("thread__due") - DAY, F("starts_at") + WEEK, output_field=DateTimeField())
+    return [
+        TaskType(
+            "meetings.call",
+            _("安排会议"),
+            rows=_build_managed_rows_query(Meeting, Q(state__in=[State.WANTED, State.INQUORATE])),
+            day=Coalesce("starts_at", "thread__opened_at"),
+            due=_add_one_week,
+            url=_build_url_function("meetings:call"),
+            **each,
+        ),
+        TaskType(
+            "meetings.prepare",
+            _("会前准备"),
+            rows=_build_managed_rows_query(Meeting, Q(state=State.NOTICED, prepare_by__isnull=False)),
+            day="prepare_by",
+            url=keep,
+            covers=("meetings.Meeting.prepare_by",),
+            **each,
+        ),
+        TaskType(
+            "meetings.hold",
+            pgettext_lazy("button", "召开会议"),
+            rows=_build_managed_rows_query(Meeting, Q(state__in=[State.NOTICED, State.OPEN])),
+            day="starts_at",
+            url=keep,
+            timed=True,
+            covers=("meetings.Meeting.starts_at",),
+            **each,
+        ),
+        TaskType(
+            "meetings.minutes",
+            _("公布纪要"),
+            rows=_build_managed_rows_query(Meeting, Q(state=State.HELD), ~Q(procedure="")),
+            day=minutes_by,
+            url=_build_url_function("meetings:keep", "minutes"),
+            **each,
+        ),
+        TaskType(
+            "meetings.confirm",
+            _("确认纪要"),
+            rows=_build_managed_rows_query(Meeting, Q(state=State.MINUTES)),
+            day="thread__changed_at",
+            due=_add_one_week,
+            url=_build_url_function("meetings:keep", "confirm"),
+            **each,
+        ),
+        TaskType(
+            "meetings.opinions",
+            _("答复意见"),
+            rows=_build_managed_rows_query(Meeting, opinions),
+            day="starts_at",
+            due=_add_one_week,
+            url=_build_url_function("deliberation:opinions"),
+            **each,
+        ),
+        TaskType(
+            "meetings.resolve",
+            _("形成决议"),
+            rows=_build_managed_rows_query(Meeting, Q(state__in=HELD_STATES), motions),
+            day="starts_at",
+            due=_add_one_week,
+            url=_build_url_function("meetings:keep", "resolve"),
+            **each,
+        ),
+        TaskType(
+            "meetings.invitation",
+            _("答复会议邀请"),
+            verb="",
+            rows=_list_unanswered_invitations,
+            day="meeting__starts_at",
+            text="meeting__title",
+            whom=Coalesce("unit__name", "office__holder_name"),
+            key="uuid",
+            url=lambda key: reverse("deliberation:invitation", args=[UUID(key)]),
+            place="meeting__place_path",
+        ),
+        TaskType(
+            "meetings.attend",
+            _("参加会议"),
+            verb="",
+            rows=_list_accepted_invitations,
+            timed=True,
+            day="meeting__starts_at",
+            text="meeting__title",
+            key="uuid",
+            url=lambda key: reverse("deliberation:invitation", args=[UUID(key)]),
+            place="meeting__place_path",
+        ),
+    ]
+
+
+def _build_resolution_task_types() -> list[TaskType]:
+    desk = partial(_build_url_function, "deliberation:resolution_desk")
+    each: dict[str, Any] = {"verb": KEEP, "text": "thread__title", "key": "thread__number"}
+    each["pile_url"] = lambda: reverse("deliberation:resolutions_desk")
+    waiting = ResolutionObjection.objects.filter(resolution=OuterRef("pk"), answer="")
+    return [
+        TaskType(
+            "resolutions.post",
+            _("公示决议"),
+            url=desk(),
+            rows=_build_managed_rows_query(Resolution, Q(state=ResolutionState.PASSED)),
+            day="passed_at",
+            due=_add_one_week,
+            **each,
+        ),
+        TaskType(
+            "resolutions.slips",
+            _("登记公示异议"),
+            verb=RECORD,
+            rows=_list_posted_resolutions,
+            day="posted_until",
+            text="thread__title",
+            key="thread__number",
+            url=_build_url_function("deliberation:object"),
+        ),
+        TaskType(
+            "resolutions.objections",
+            _("答复异议"),
+            url=desk("answer"),
+            rows=_build_managed_rows_query(Resolution, Q(state=ResolutionState.POSTED), Exists(waiting)),
+            day=ExpressionWrapper(Subquery(waiting.order_by("due_on").values("due_on")[:1]), DateField()),
+            covers=("deliberation.ResolutionObjection.due_on",),
+            **each,
+        ),
+        TaskType(
+            "resolutions.force",
+            _("确认决议生效"),
+            url=desk(),
+            rows=_build_managed_rows_query(Resolution, Q(state=ResolutionState.POSTED)),
+            day="posted_until",
+            covers=("deliberation.Resolution.posted_until",),
+            **each,
+        ),
+        TaskType(
+            "resolutions.announced",
+            _("查看公示分工"),
+            verb="",
+            rows=_list_posted_duties,
+            day="due_on",
+            text="what",
+            key="resolution__thread__number",
+            url=_build_url_function("deliberation:resolution"),
+            place="resolution__place_path",
+        ),
+        TaskType(
+            "resolutions.duty",
+            _("办结决议分工"),
+            verb="",
+            rows=_list_standalone_duties,
+            day="due_on",
+            text="what",
+            whom="owner__name",
+            key="uuid",
+            url=lambda key: reverse("deliberation:duty", args=[UUID(key)]),
+            covers=("deliberation.Duty.due_on",),
+            place="resolution__place_path",
+        ),
+    ]
+
+
+def register_tasks() -> None:
+    tasks.register(*_build_meeting_task_types(), *_build_resolution_task_types())

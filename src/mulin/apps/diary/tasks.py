@@ -1,0 +1,64 @@
+"""Tasks of the diary: supervised issues and follow-ups that are due."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from uuid import UUID
+
+from django.db.models import QuerySet, Value
+from django.urls import reverse
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.diary.models import DiaryEntry, DiaryThing, Way
+from mulin.core.gate import Viewer
+from mulin.core.records import tasks
+from mulin.core.records.days import to_local_date
+
+
+def _select_due_supervised_issues(viewer: Viewer, now: datetime) -> QuerySet[DiaryThing]:
+    own = DiaryThing.objects.filter(entry__author=viewer.ref)
+    return own.filter(way=Way.WATCHED, done_at=None, due_on__lte=to_local_date(now))
+
+
+def _select_due_follow_ups(viewer: Viewer, now: datetime) -> QuerySet[DiaryEntry]:
+    return DiaryEntry.objects.filter(author=viewer.ref, followed_at=None, follow_on__lte=to_local_date(now))
+
+
+def _build_entry_url(key: str) -> str:
+    return reverse("diary:entry", args=[UUID(key)])
+
+
+def register_tasks() -> None:
+    """Register the diary's task types; they show no diary text, as others may see the task list."""
+    tasks.register(
+        tasks.TaskType(
+            name="voice.diary_watched",
+            title=_("督办日记事项"),
+            verb="voice.record",
+            rows=_select_due_supervised_issues,
+            day="due_on",
+            text=Value(""),
+            pile_url=lambda: reverse("diary:due"),
+            icon="pencil-line",
+            key="entry__uuid",
+            url=_build_entry_url,
+            whose="viewer",
+            place="entry__place__path",
+            covers=("diary.DiaryThing.due_on",),
+        ),
+        tasks.TaskType(
+            name="voice.diary_follow",
+            title=_("跟进日记事项"),
+            verb="voice.record",
+            rows=_select_due_follow_ups,
+            day="follow_on",
+            text=Value(""),
+            pile_url=lambda: reverse("diary:due"),
+            icon="pencil-line",
+            key="uuid",
+            url=_build_entry_url,
+            whose="viewer",
+            place="place__path",
+            covers=("diary.DiaryEntry.follow_on",),
+        ),
+    )

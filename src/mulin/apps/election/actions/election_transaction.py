@@ -1,0 +1,130 @@
+"""Locking an election and writing its entries within one transaction."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
+
+from django.utils import translation
+from django.utils.translation import gettext as _
+
+from mulin.apps.election.models import Election
+from mulin.apps.election.policies import list_household_candidacies
+from mulin.apps.election.queries.election_file import ELECTION_RELATIONS, ElectionFile
+from mulin.apps.election.rules import fold
+from mulin.apps.election.rules.state import ElectionState
+from mulin.core import gate
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.meetings import audience
+from mulin.core.notifications import direct_recipients
+from mulin.core.notifications.actions import MessageDetails
+from mulin.core.notifications.template_fields import ShortMessage
+from mulin.core.people.models import Person
+from mulin.core.places.actions import clean_place_name
+from mulin.core.records.locking import lock_row_or_404
+from mulin.core.records.models import Thread
+from mulin.core.records.transaction import FoldedTransaction, action_transaction
+from mulin.core.records.writing import EntryData, RegisterWriter
+from mulin.core.refusals import Refusal, require
+
+PersonOrName = Person | str  # a resident, or somebody known by name only
+
+
+def build_election_columns(state: ElectionState) -> dict[str, Any]:
+    """Return the column values of an election's row that derive from its state."""
+    return {name: getattr(state, name) for name in ("starts_at", "room", "phase", "due_on")} | {
+        "listed_on": state.find_first_posting_date("list")
+    }
+
+
+@dataclass
+class ElectionTransaction(ElectionFile, FoldedTransaction[ElectionState]):
+    """A locked election with its state."""
+
+    @property
+    def thread(self) -> Thread:
+        """Return the election's thread."""
+        return self.row.thread
+
+    def check_entry(self, entry: EntryData) -> ElectionState:
+        """Apply the election's rules."""
+        return fold.apply_election_entry(self.state, entry)
+
+    def project_entry(self, _entry: EntryData, before: ElectionState, /) -> None:
+        """Update the election's row and thread, and tell the candidates if the entry voided a vote."""
+        changed = {
+            name: value
+            for name, value in build_election_columns(self.state).items()
+            if getattr(self.row, name) != value
+        }
+        for name, value in changed.items():
+            setattr(self.row, name, value)
+        self.row.save(update_fields=changed)
+        if (self.row.thread.state, self.row.thread.changed_at) != (self.row.phase, self.writer.now):
+            self.writer.update_thread(self.row.thread, state=self.row.phase)
+        if before.running and (vote := self.state.votes[-1]).phase == "void":  # three different steps can make it so
+            keys = sorted({key for _post, key in vote.ballot.lines} - vote.ballot.struck)
+            self.notify_people(
+                [self.candidates[key].person for key in keys], "这次投票作废了，要重新投，您还是候选人。"
+            )
+
+    def require_no_conflict(self, who: PersonOrName) -> None:
+        """Refuse a person who is a candidate or lives at the same door as one."""
+        person, name = split_person_and_name(who)
+        one = list_household_candidacies(name, str(person.uuid) if person else "").filter(election=self.row).first()
+        if one is None:
+            return
+        if one.name == name:
+            raise Refusal(_("%(name)s 是候选人，不能参加这次选举的工作。") % {"name": name})
+        said = _("%(name)s 和候选人%(other)s住一个门里，不能参加这次选举的工作。")
+        raise Refusal(said % {"name": name, "other": one.name})
+
+    @property
+    def convenor(self) -> Viewer:
+        """Return the actor for the election's meeting: the user if allowed to call meetings, else the system."""
+        return self.writer.by if self.writer.by.can("meeting.call", self.row.place.path) else SYSTEM
+
+    @property
+    def standing(self) -> list[Person | None]:
+        """Return the person records of the candidates who have not withdrawn."""
+        return [one.person for one in self.row.candidates.filter(withdrawn=False).select_related("person")]
+
+    def notify_people(self, people: list[Person | None], text: str) -> None:
+        """Send a notification about the election to these people, skipping those without a record."""
+        with translation.override("zh-hans"):
+            said, short = f"{self.row}：{text}", ShortMessage(text, title=str(self.row))
+        recipients = [audience.Recipient(direct_recipients.build_person_addressee(one)) for one in people if one]
+        audience.notify_recipients(
+            recipients, about=self.number, text=said, now=self.writer.now, details=MessageDetails(short=short)
+        )
+
+
+def split_person_and_name(who: PersonOrName) -> tuple[Person | None, str]:
+    """Return the person record, if there is one, and the name of a resident or of somebody known by name only."""
+    return (who, who.name) if isinstance(who, Person) else (None, clean_place_name(who, 60))
+
+
+@contextmanager
+def election_transaction(
+    number: str, *, by: Viewer, now: datetime, key: str = "", check_permission: bool = True
+) -> Iterator[ElectionTransaction]:
+    """Lock an election for somebody who runs it; without `check_permission` the caller checks who may act."""
+
+    def lock(writer: RegisterWriter) -> ElectionTransaction:
+        row = lock_row_or_404(Election, *ELECTION_RELATIONS, thread__number=number)
+        return ElectionTransaction(writer, fold.compute_election_state(writer.list_thread_entries(row.thread)), row)
+
+    def authorize(held: ElectionTransaction) -> None:
+        if by.ref != SYSTEM.ref:
+            gate.require_permission(by, "run", held.row)
+
+    with action_transaction(lock, authorize if check_permission else None, by=by, now=now, key=key) as held:
+        yield held
+
+
+def require_election_ongoing(held: ElectionTransaction) -> None:
+    """Refuse if the election is over; for changes that write no entry and so bypass the rules."""
+    require(not held.state.over, fold.ELECTION_OVER_MESSAGE)

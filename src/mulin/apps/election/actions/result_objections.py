@@ -1,0 +1,161 @@
+"""Contesting a published election result: objections, recount, annulment, and their effect on offices."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from datetime import date, datetime, timedelta
+
+from django.db.models import ProtectedError
+from django.http import Http404
+from django.utils.translation import gettext as _
+
+from mulin.apps.election.actions.election_transaction import ElectionTransaction, election_transaction
+from mulin.apps.election.models import Election
+from mulin.apps.election.policies import may_oversee_election
+from mulin.apps.election.rules.result_objections import COMMITTEE, HIGHER
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.groups.eligibility import require_eligible_for_office
+from mulin.core.groups.models import Group, Office
+from mulin.core.groups.office_holders import require_supervisor_independence
+from mulin.core.meetings.actions.scheduling import clean_long_text, clean_required_line
+from mulin.core.people.models import Person
+from mulin.core.records.days import to_local_date
+from mulin.core.records.locking import lock_row
+from mulin.core.records.sealed_texts import store_sealed_text
+from mulin.core.refusals import Refusal, require
+
+ONE_DAY = timedelta(days=1)
+
+
+def may_object_to_result(row: Election, person: Person) -> bool:
+    """Return whether a person may contest an election, as a local resident, a registered voter or a candidate."""
+    lives_there = person.place_path.startswith(row.place.path)
+    return lives_there or row.voters.filter(person=person).exists() or row.candidates.filter(person=person).exists()
+
+
+def object_to_result(
+    *, number: str, person: Person | None, text: str, by: Viewer, now: datetime, on: date | None = None, key: str = ""
+) -> None:
+    """Record an objection to an election result, from a resident or taken down by staff; its text is private."""
+    herself = person is not None and str(person.uuid) == by.person
+    with election_transaction(number, by=by, now=now, key=key, check_permission=not herself) as held:
+        if held.is_replay:
+            return
+        words, day = clean_long_text(text, 1000), on or to_local_date(now)
+        require(words, _("请写哪里不对。"))
+        if person and herself:
+            require(may_object_to_result(held.row, person), _("这次选举不在您的社区。有线索，请向街道（乡镇）反映。"))
+            waiting = held.row.objections.filter(person=person, ruling=None)
+            require(not waiting.exists(), _("您有一件申诉正在处理，请等结果。"))
+        row, sealed = store_sealed_text(words)
+        held.apply_entry("result_objected", {"text": sealed, "on": day.isoformat()})
+        held.row.objections.create(order=len(held.state.objections), person=person, text=row, on=day)
+
+
+def _get_acting_body(held: ElectionTransaction) -> str:
+    """Return whether the actor acts as the higher body or as the election committee."""
+    by = held.writer.by
+    return HIGHER if by.ref == SYSTEM.ref or may_oversee_election(by, held.row) else COMMITTEE
+
+
+def rule_on_result_objection(
+    *, number: str, order: int, upheld: bool, reason: str, by: Viewer, now: datetime, key: str = ""
+) -> None:
+    """Uphold or reject an objection to an election result, with a public reason."""
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
+            return
+        objection, said = (
+            held.row.objections.filter(order=order).first(),
+            clean_required_line(reason, 200, _("请写为什么。")),
+        )
+        if objection is None:
+            raise Http404
+        objection.ruling, sealed = store_sealed_text(said)
+        held.apply_entry(
+            "result_ruled",
+            {"order": order, "upheld": upheld, "reason": said, "text": sealed, "body": _get_acting_body(held)},
+        )
+        objection.save(update_fields=["ruling"])
+        held.notify_people([objection.person], f"您对结果的异议{'成立' if upheld else '不成立'}：{said}")
+
+
+def _end_new_offices(held: ElectionTransaction, today: date) -> list[int]:
+    """End the elected offices as of yesterday, deleting those too recent for that unless a record refers to them."""
+    offices = [one.office for one in held.candidates.values() if one.office]
+    keys = [one.pk for one in offices]
+    held.row.candidates.update(office=None)
+    for office in offices:
+        last = max(today - ONE_DAY, office.starts_on + ONE_DAY)
+        if office.ends_on and office.ends_on < today:
+            continue
+        held.notify_people([office.person], f"选举结果撤销了，您的{office.title}职务从今天起终止。")
+        Office.objects.filter(pk=office.pk).update(ends_on=last)
+        if last >= today:
+            with suppress(ProtectedError):
+                office.delete()
+    return keys
+
+
+def _list_replaced_offices(held: ElectionTransaction, begun_on: date, new: list[int]) -> list[tuple[Office, str]]:
+    """Return the offices that were ended for the newly elected, each with its previous last day.
+
+    Older entries do not list these offices, so they are then found by their end date.
+    """
+    begun = next(
+        one for one in reversed(held.writer.list_thread_entries(held.row.thread)) if one.verb == "offices_begun"
+    )
+    rows, ended = held.row.group.offices.select_related("person").order_by("pk"), begun.payload.get("ended")
+    if ended is None:
+        return [(one, "") for one in rows.filter(ends_on=begun_on - ONE_DAY).exclude(pk__in=new)]
+    return [(one, ended[str(one.uuid)]) for one in rows.filter(uuid__in=list(ended))]
+
+
+def _restore_previous_offices(held: ElectionTransaction, begun_on: date) -> None:
+    """Reinstate the previous office holders until a new body takes office, except those no longer eligible."""
+    group, today = held.row.group, to_local_date(held.writer.now)
+    lock_row(Group, pk=group.pk)
+    later = Election.objects.filter(group=group, pk__gt=held.row.pk).exclude(phase=Election.Phase.CANCELLED)
+    require(not later.exists(), _("这个组织后来又办了选举，这一次的结果不能再撤销。"))
+    for office, before in _list_replaced_offices(held, begun_on, _end_new_offices(held, today)):
+        try:
+            require_eligible_for_office(group, office.person, today)
+            require_supervisor_independence(group, office.person, office.holder_name, today)
+        except Refusal:
+            continue
+        Office.objects.filter(pk=office.pk).update(ends_on=before if before >= today.isoformat() else None)
+        held.notify_people([office.person], f"选举结果撤销了，新一届上任以前，请您继续担任{office.title}。")
+    if not held.state.rules.party:
+        still_in = group.memberships.filter(ends_on=None).values("person")
+        ended = group.memberships.filter(ends_on=begun_on - ONE_DAY, person__left_on=None).exclude(person__in=still_in)
+        for member in ended.select_related("person"):
+            with suppress(Refusal):
+                require_supervisor_independence(group, member.person, member.person.name, today)
+                group.memberships.filter(pk=member.pk).update(ends_on=None)
+
+
+def _set_result_aside(held: ElectionTransaction, verb: str, reason: str, news: str, **fact: int) -> None:
+    said, begun_on = clean_required_line(reason, 200, _("请写为什么。")), held.state.begun_on
+    held.apply_entry(verb, {"reason": said, "body": _get_acting_body(held), **fact})
+    elected = {key for vote in held.state.votes if vote.result for keys in vote.result.seated.values() for key in keys}
+    told = [one.person for key, one in held.candidates.items() if one.stands or key in elected]
+    told += [one.person for one in held.row.objections.filter(order__in=held.state.result_objections)]
+    held.notify_people(list(dict.fromkeys(told)), f"{news}：{said}")
+    if begun_on:
+        _restore_previous_offices(held, begun_on)
+
+
+def order_recount(*, number: str, vote: int, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
+    """Order a recount of one vote; once the elected have taken office, only the higher body may."""
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if not held.is_replay:
+            _set_result_aside(held, "recount_ordered", reason, "要重新计票，原来公布的票数不再算数", vote=vote)
+
+
+def annul_election(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
+    """Annul an election, which only the higher body may do."""
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if _get_acting_body(held) != HIGHER:
+            raise Http404
+        if not held.is_replay:
+            _set_result_aside(held, "election_annulled", reason, "认定选举无效，要重新投票")

@@ -1,0 +1,255 @@
+"""Actions that open, reschedule and cancel an election and record its posted notices."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import date, datetime
+from typing import Any
+
+from django.db.models import Q
+from django.utils import translation
+from django.utils.translation import gettext as _
+
+from mulin.apps.election.actions.date_notices import get_election_slot, notify_election_date_change
+from mulin.apps.election.actions.election_transaction import (
+    ElectionTransaction,
+    build_election_columns,
+    election_transaction,
+)
+from mulin.apps.election.actions.voters import describe_voter_ineligibility, find_already_registered
+from mulin.apps.election.models import Election, Voter
+from mulin.apps.election.policies import ENDED_PHASES, RUN_PERMISSION, list_recusing_candidacies
+from mulin.apps.election.rules import preparation
+from mulin.apps.election.rules.defaults import ElectionRules
+from mulin.core.events import MeetingCalled
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.groups.models import Group, GroupKind
+from mulin.core.groups.office_holders import list_serving_members
+from mulin.core.meetings import actions as meetings
+from mulin.core.meetings import rules as meeting_rules
+from mulin.core.meetings.actions.scheduling import clean_required_line
+from mulin.core.meetings.models import Capacity, Meeting
+from mulin.core.meetings.queries import HELD_STATES
+from mulin.core.meetings.queries.procedures import get_rules_in_force
+from mulin.core.meetings.rooms import need_open
+from mulin.core.notifications import appointments, private_notices
+from mulin.core.places.permission import require_permission_at
+from mulin.core.places.queries import find_community_of_path
+from mulin.core.records import idempotency
+from mulin.core.records.attachments import BadFile, create_attachment
+from mulin.core.records.days import to_local_date
+from mulin.core.records.locking import lock_row
+from mulin.core.records.models import Attachment
+from mulin.core.records.writing import write_to_register
+from mulin.core.refusals import Refusal, require
+
+
+def _clean_date_and_room(starts_at: datetime, room: str, place_path: str, now: datetime) -> dict[str, str]:
+    require(abs((starts_at - now).days) <= 366, _("选举日要在前后一年以内，请核对年份。"))
+    name = clean_required_line(room, 80, _("请写在哪里选。"))
+    if starts_at > now:
+        need_open(name, place_path, to_local_date(starts_at))
+    return {"starts_at": starts_at.isoformat(), "room": name}
+
+
+def _convene_representatives(held: ElectionTransaction, now: datetime) -> None:
+    """Call the representatives' meeting, listing them as at this election's last meeting, else from their group."""
+    row, before = held.row, held.row.meeting
+    how: dict[str, Any] = {"by": held.convenor, "now": now}
+    meeting = meetings.create_meeting(
+        title=row.thread.title, place=row.place, procedure="delegates", convenor=row.group, **how
+    )
+    how["number"] = meeting.thread.number
+    meetings.add_agenda_item(title="选举新一届居委会", about=held.number, purpose="hear", **how)
+    meetings.call_meeting(starts_at=row.starts_at, room=row.room, **how)
+    if before:
+        people = [(one.person, one.name) for one in before.roll.filter(capacity=Capacity.REPRESENTATIVE)]
+    else:
+        people = [
+            (one.person, one.name) for one in list_serving_members(GroupKind.DELEGATES, row.place.path, held.state.day)
+        ]
+    seated = set(meeting.roll.exclude(person=None).values_list("person", flat=True))
+    lines = [
+        meetings.NewRollLine(Capacity.REPRESENTATIVE, person, name=name, of_age=True)
+        for person, name in people
+        if not person or not (person.left_on or person.pk in seated)
+    ]
+    if lines:
+        meetings.add_to_roll(lines=lines, **how)
+    row.meeting = meeting
+    row.save(update_fields=["meeting"])
+
+
+def _register_branch_members(held: ElectionTransaction) -> None:
+    """Start a party election's voter register with the adults who belong to the branch on election day."""
+    day = held.state.day
+    rows = held.row.group.memberships.filter(Q(ends_on=None) | Q(ends_on__gte=day), starts_on__lte=day)
+    people = dict.fromkeys(one.person for one in rows.select_related("person").order_by("pk"))
+    taken = find_already_registered(held, list(people))
+    Voter.objects.bulk_create(
+        Voter(election=held.row, person=one, name=one.name, ground=Voter.Ground.MEMBER)
+        for one in people
+        if one.pk not in taken and not describe_voter_ineligibility(one, day, of_age=True)
+    )
+
+
+def open_election(
+    *,
+    group: Group,
+    code: str,
+    starts_at: datetime,
+    room: str,
+    deputies: int,
+    members: int,
+    by: Viewer,
+    now: datetime,
+    key: str = "",
+) -> Election:
+    """Open the election of a group's head, deputies and members, with a meeting if representatives elect."""
+    require_permission_at(by, RUN_PERMISSION, group.place_path)
+    place = find_community_of_path(group.place_path)
+    rules: ElectionRules = get_rules_in_force(code, to_local_date(starts_at), place.path if place else "")
+    if place is None or rules.body != group.kind or rules.held_in not in {"", place.kind} or group.ended_on:
+        raise Refusal(_("%(group)s不能按“%(rules)s”来选。") % {"group": group.title, "rules": rules.name})
+    fact: dict[str, Any] = {"rules": rules.facts(), "seats": {"head": 1, "deputy": deputies, "member": members}}
+    fact |= _clean_date_and_room(starts_at, room, place.path, now)
+    if rules.recommends:
+        fact["blank_lines"] = True
+    state = preparation.build_initial_election_state(fact)
+    with write_to_register(by=by, now=now) as writer:
+        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
+            return Election.objects.get(thread__number=earlier)
+        # The group's lock keeps two requests from both passing the check for a running election.
+        lock_row(Group, pk=group.pk)
+        if other := Election.objects.filter(group=group).exclude(phase__in=ENDED_PHASES).first():
+            raise Refusal(_("%(title)s已经在办了：%(number)s。") % {"title": other, "number": other.thread.number})
+        row = Election(place=place, group=group, **build_election_columns(state))
+        with translation.override("zh-hans"):
+            title = str(row)
+        row.thread = writer.open_thread(
+            kind="election",
+            place_code=place.code,
+            place_path=place.path,
+            state=row.phase,
+            year=to_local_date(now).year,
+            title=title,
+            public=True,
+        )
+        row.save()
+        writer.add_entry(row.thread, "election_opened", {**fact, "group": str(group.uuid)})
+        held = ElectionTransaction(writer, state, row)
+        if rules.in_hall:
+            row.boxes.create(order=1, name="会场票箱")
+            held.apply_entry("box_added", {"box": 1, "mobile": False})
+        if rules.by_meeting:
+            _convene_representatives(held, now)
+        if rules.party:
+            _register_branch_members(held)
+        idempotency.store_form_token_result(key, held.number)
+    return row
+
+
+def _apply_reschedule(held: ElectionTransaction, when: dict[str, str]) -> None:
+    before = get_election_slot(held)
+    held.apply_entry("election_moved", when)
+    notify_election_date_change(held, before, get_election_slot(held))
+
+
+def reschedule_election(
+    *, number: str, starts_at: datetime, room: str, by: Viewer, now: datetime, key: str = ""
+) -> None:
+    """Change an election's time or room; its meeting moves too, or is called anew if already over."""
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
+            return
+        _apply_reschedule(held, _clean_date_and_room(starts_at, room, held.row.place.path, now))
+        if (meeting := held.row.meeting) is None:
+            return
+        if meeting.state in (*HELD_STATES, Meeting.State.CANCELLED):
+            _convene_representatives(held, now)
+        else:
+            meetings.call_meeting(
+                number=meeting.thread.number,
+                starts_at=starts_at,
+                room=room,
+                notice=meeting.notice,
+                by=held.convenor,
+                now=now,
+            )
+
+
+def on_meeting_called(event: MeetingCalled) -> None:
+    """Move an election along when its meeting gets another time or room."""
+    row = Election.objects.filter(meeting__thread__number=event.meeting).exclude(phase__in=ENDED_PHASES).first()
+    if row is None or row.meeting is None:
+        return
+    with election_transaction(row.thread.number, by=SYSTEM, now=event.at) as held:
+        called = meeting_rules.fold_meeting_entries(
+            held.writer.list_thread_entries(row.meeting.thread)
+        )  # its columns are not written yet
+        if called and (held.state.starts_at, held.state.room) != (event.starts_at, called.room):
+            _apply_reschedule(held, {"starts_at": event.starts_at.isoformat(), "room": called.room})
+
+
+def require_organiser_not_candidate(meeting: Meeting, by: Viewer) -> None:
+    """Keep a candidate's household from running the election's meeting, whose list and sign-in decide who votes."""
+    for election in Election.objects.filter(meeting=meeting).values_list("pk", flat=True):
+        stands = list_recusing_candidacies(by).filter(election=election).exists()
+        require(not stands, _("您或者同住的人是候选人，这次选举由街道办或者别的同事来办。"))
+
+
+def cancel_election(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
+    """Cancel an election, and its meeting too if that has not begun and has no other agenda item."""
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
+            return
+        held.apply_entry("election_cancelled", {"reason": clean_required_line(reason, 200, _("请写为什么取消。"))})
+        private_notices.withdraw_pending_notes(
+            [number], now=now
+        )  # nominations, proxies and the mobile box have ended with it
+        if held.state.starts_at > now:
+            notify_election_date_change(held, get_election_slot(held), None, held.state.cancelled)
+        else:
+            appointments.cancel_pending_date_messages([number], now=now)
+            held.notify_people(held.standing, f"取消了：{held.state.cancelled}")
+        meeting = held.row.meeting
+        if meeting and meeting.state == Meeting.State.NOTICED and meeting.agenda.count() == 1:
+            meetings.cancel_meeting(number=meeting.thread.number, reason=reason, by=held.convenor, now=now)
+
+
+def record_posted_notice(held: ElectionTransaction, kind: str, on: date, where: str, photo: bytes | None) -> None:
+    """Write the entry for one posted notice of a locked election, storing its photo if given."""
+    said, sha256 = clean_required_line(where, 200, _("请写贴在哪里。")), ""
+    if photo:
+        # The photo of a notice that names people is kept off the public web.
+        audience = Attachment.STAFF if kind in preparation.NOTICES_NAMING_VOTERS else Attachment.PUBLIC
+        try:
+            sha256 = create_attachment(
+                held.row.thread, photo, role="notice", audience=audience, now=held.writer.now
+            ).sha256
+        except BadFile as error:
+            raise Refusal(str(error)) from error
+    listed = {"listed": held.headcount[0]} if kind == "list" else {}
+    held.apply_entry("notice_hung", {"kind": kind, "on": on.isoformat(), "where": said, "photo": sha256, **listed})
+
+
+def post_election_notices(
+    *,
+    number: str,
+    kind: str,
+    on: date,
+    where: str,
+    by: Viewer,
+    now: datetime,
+    photo: bytes | None = None,
+    also: Sequence[str] = (),
+    key: str = "",
+) -> None:
+    """Record where and when an election notice was posted, along with any notices posted with it."""
+    with election_transaction(number, by=by, now=now, key=key) as held:
+        if not held.is_replay:
+            kinds = list(dict.fromkeys([kind, *also]))
+            # One photo shows them all, so it goes with a notice that keeps it off the web, if there is one.
+            shown = next((one for one in kinds if one in preparation.NOTICES_NAMING_VOTERS), kind)
+            for one in kinds:
+                record_posted_notice(held, one, on, where, photo if one == shown else None)

@@ -1,0 +1,67 @@
+"""Staff actions for contesting a published election result."""
+
+from __future__ import annotations
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.election.actions import result_objections
+from mulin.apps.election.desk.step_actions import ElectionDesk
+from mulin.apps.election.forms import result_objections as forms
+from mulin.apps.election.forms.step_form import ReasonForm
+from mulin.apps.election.policies import may_oversee_election
+from mulin.core.workbench import Action
+
+
+def build_contest_actions(desk: ElectionDesk) -> dict[str, Action]:
+    """Return the actions to object to a result, rule on that and recount; for the higher body also to annul."""
+    state, group, higher = desk.file.state, _("异议和纠正"), may_oversee_election(desk.request.viewer, desk.file.row)
+    hers = higher or not state.begun_on
+    resting = not state.running and not state.cancelled
+    offices = (
+        _("新班子的职务随即终止，上一届继续任职，到新的结果确认为止；双方都会收到通知。") if state.begun_on else ""
+    )
+    actions = {
+        "contest": desk.build_action(
+            _("登记对结果的异议"),
+            forms.ResultObjectionForm,
+            result_objections.object_to_result,
+            then=desk.url("keep"),
+            offered=bool(state.counted) and not state.cancelled,
+            note=_("收到异议这件事公开，异议人和内容不公开。答复以前，新班子不能上任。"),
+            icon="inbox",
+            group=group,
+        ),
+        "answer": desk.build_action(
+            _("答复异议"),
+            forms.ResultRulingForm,
+            result_objections.rule_on_result_objection,
+            then=desk.url("keep"),
+            offered=state.contested and hers,
+            note=_("结果和原因公开，异议人会收到通知。需要重新计票或者认定无效的，先在“更多操作”里办，再来答复。"),
+            intro="election/ruling_intro.html",
+            icon="scale",
+            group=group,
+        ),
+        "recount": desk.build_action(
+            _("重新计票"),
+            forms.RecountForm,
+            result_objections.order_recount,
+            then=desk.url("tables"),
+            offered=bool(state.counted) and resting and hers,
+            note=_("原因公开，候选人会收到通知。原来的票数不再算数，和新的票数一起公布。") + offices,
+            icon="rotate-ccw",
+            group=group,
+        ),
+    }
+    if higher:
+        actions["annul"] = desk.build_action(
+            _("认定选举无效"),
+            ReasonForm,
+            result_objections.annul_election,
+            then=desk.url("keep"),
+            offered=bool(state.decided) and resting,
+            note=_("原因公开，不能撤回。原来的票数仍然公布；名单和候选人保留，重新印票、投票。") + offices,
+            icon="circle-x",
+            group=group,
+        )
+    return actions

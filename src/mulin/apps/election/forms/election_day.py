@@ -1,0 +1,235 @@
+"""Forms for election day: boxes, ballot figures, counting tables, and typing one ballot."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from django import forms
+from django.utils import timezone
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.election.forms.step_form import PERSON_HELP_TEXT, StepForm
+from mulin.apps.election.models import Seat
+from mulin.apps.election.queries import voter_register
+from mulin.apps.election.queries.election_file import ElectionFile
+from mulin.apps.election.rules import ballot_marks, rules_text
+from mulin.apps.election.rules.state import Vote
+from mulin.core.forms.fields import MomentField, WholeNumberField
+from mulin.engines import tally
+
+MAX_BALLOTS = 30_000
+VOTERS_PER_SPARE_BALLOT = 20  # one more ballot is printed for so many voters, and two in any case
+
+
+def _build_ballot_count_field(label: Any, **more: Any) -> WholeNumberField:
+    return WholeNumberField(label=label, min_value=0, max_value=MAX_BALLOTS, **more)
+
+
+def _build_box_field() -> forms.Field:
+    return forms.TypedChoiceField(label=_("票箱"), coerce=int, widget=forms.RadioSelect)
+
+
+def _build_no_kin_declaration_field() -> forms.Field:
+    return forms.BooleanField(label=_("问过了：没有近亲属是候选人，会在口令纸上签字"))
+
+
+class BoxForm(StepForm):
+    """The form for adding a polling station or a mobile ballot box."""
+
+    name = forms.CharField(label=_("名称"), max_length=40, help_text=_("比如：东院投票站"))
+    mobile = forms.BooleanField(label=_("这是上门的流动票箱"), required=False)
+    places = forms.MultipleChoiceField(
+        label=_("本站覆盖的楼栋或村组"),
+        required=False,
+        widget=forms.CheckboxSelectMultiple,
+        help_text=_("没分到的都去第一个投票站"),
+    )
+
+    def prepare(self) -> None:
+        """Offer the community's compounds and buildings as places to serve."""
+        self.parts = {place.path: (place, title) for place, title in voter_register.list_community_subplaces(self.file)}
+        self.set_choices("places", [(path, title) for path, (_place, title) in self.parts.items()])
+
+    def arguments(self) -> dict[str, Any]:
+        """Return the action's arguments, with the chosen paths replaced by `Place` rows."""
+        return {**self.cleaned_data, "places": [self.parts[path][0] for path in self.cleaned_data.get("places", [])]}
+
+
+class BoxChoiceForm(StepForm):
+    """A form for a step that concerns one ballot box."""
+
+    box = _build_box_field()
+
+    def prepare(self) -> None:
+        """Offer the ballot boxes in use."""
+        self.set_choices("box", [(order, self.file.boxes[order].name) for order in self.file.state.boxes])
+
+
+class PrintBallotsForm(StepForm):
+    """The form for the number of ballots to print."""
+
+    printed = _build_ballot_count_field(_("印制张数"), help_text=_("多印几张，写坏了好换。印了以后，候选人就不能再加"))
+
+    def prepare(self) -> None:
+        """Suggest one ballot per voter plus a few spares."""
+        listed = self.file.headcount[0]
+        self.initial["printed"] = listed + listed // VOTERS_PER_SPARE_BALLOT + 2
+        if self.file.state.recommending and self.file.state.rules.party:
+            self.fields["printed"].help_text = _("到会的居民也领推荐票，请把他们算上")
+        if not self.file.state.rules.in_hall and timezone.localdate() >= self.file.state.day:
+            self.fields["printed"].help_text = _(
+                "多印几张，写坏了好换。委托和上门的人，请先在“名单”里点名字办好：印了以后，名单和候选人都不能再加"
+            )
+
+
+class CustodyForm(BoxChoiceForm):
+    """The form for a ballot box's seal number and custodians."""
+
+    seal = forms.CharField(label=_("封条号"), max_length=40, help_text=_("照票箱上的写"))
+    keepers = forms.CharField(label=_("保管人员"), max_length=300, help_text=_("几位的名字，用顿号隔开"))
+    at = MomentField(label=_("交接时间"), required=False, help_text=_("就是现在，不用填"))
+
+
+class BallotFiguresForm(BoxChoiceForm):
+    """The form for an opened box's numbers of ballots issued, spoiled, left and returned."""
+
+    seal = forms.CharField(label=_("开箱时的封条号"), max_length=40, help_text=_("照票箱上的写"))
+    issued = _build_ballot_count_field(_("发出张数"), help_text=_("数签了字的，委托的也算；换票不多算"))
+    spoiled = _build_ballot_count_field(_("写坏换回张数"), initial=0)
+    left = _build_ballot_count_field(_("剩余张数"))
+    returned = _build_ballot_count_field(_("收回张数"), help_text=_("不展开，只数张数"))
+
+    def prepare(self) -> None:
+        """Drop the box and seal fields for a vote in a hall, which has one unsealed box."""
+        super().prepare()
+        if self.file.state.rules.in_hall:
+            del self.fields["box"], self.fields["seal"]
+
+
+class BeginCountForm(StepForm):
+    """The form that confirms the ballot figures and that the boxes' ballots were mixed."""
+
+    mixed = forms.BooleanField(label=_("各箱的票已经倒在一起混匀了"), required=False)
+
+    def prepare(self) -> None:
+        """Hide the question about mixing when there is only one box."""
+        if len(self.file.state.boxes) == 1:
+            self.fields["mixed"].widget = forms.HiddenInput()
+
+
+class CountingTableForm(StepForm):
+    """The form for the four members of a counting table and its counting method."""
+
+    people = tuple(Seat.Role.values)
+    caller = forms.CharField(label=Seat.Role.CALLER.label, max_length=120, help_text=PERSON_HELP_TEXT)
+    first = forms.CharField(label=Seat.Role.FIRST.label, max_length=120)
+    second = forms.CharField(label=Seat.Role.SECOND.label, max_length=120)
+    scrutineer = forms.CharField(label=Seat.Role.SCRUTINEER.label, max_length=120)
+    on_paper = forms.TypedChoiceField(
+        label=_("计票方式"),
+        choices=[("yes", _("纸上画正字，两人分别录入合计")), ("no", _("两人逐张录入（更严格）"))],
+        coerce="yes".__eq__,
+        required=False,
+        empty_value=None,
+        initial="yes",
+        widget=forms.RadioSelect,
+    )
+    declared = _build_no_kin_declaration_field()
+
+    def arguments(self) -> dict[str, Any]:
+        """Return the action's arguments; a form from an earlier release names no method and means per-ballot entry."""
+        return {**super().arguments(), "on_paper": bool(self.cleaned_data["on_paper"])}
+
+
+class ReplaceTableMemberForm(StepForm):
+    """The form for giving a counting seat to another person; `about` holds the seats."""
+
+    people = ("who",)
+    seat = forms.ChoiceField(label=_("岗位"))
+    who = forms.CharField(label=_("接替人"), max_length=120, help_text=_("口令纸丢了，写原来的人，就换一个新口令"))
+    declared = _build_no_kin_declaration_field()
+
+    def prepare(self) -> None:
+        """Offer the occupied seats."""
+        said = gettext("第 %(table)s 桌 %(role)s %(name)s")
+        seats = [
+            (str(one.uuid), said % {"table": one.table.order, "role": one.get_role_display(), "name": one.name})
+            for one in self.about
+        ]
+        self.set_choices("seat", [("", _("请选择")), *seats])
+
+
+class SeatCodeForm(forms.Form):
+    """The form for the access code printed for a counting seat."""
+
+    code = forms.CharField(
+        label=_("纸上的口令"),
+        max_length=40,
+        help_text=_("八个字，像 7K3Q-9XHB"),
+        widget=forms.TextInput(attrs={"autocomplete": "off", "autocapitalize": "characters"}),
+    )
+
+
+class BallotNumberForm(forms.Form):
+    """A form with the number pencilled on a ballot."""
+
+    number = WholeNumberField(label=_("第几张"), min_value=1, max_value=MAX_BALLOTS, widget=forms.HiddenInput)
+
+
+class BallotEntryForm(BallotNumberForm):
+    """The form for typing one ballot as it is read out."""
+
+    whole = forms.ChoiceField(
+        label=ballot_marks.PAPER, choices=list(ballot_marks.WHOLE.items()), required=False, widget=forms.RadioSelect
+    )
+
+    def __init__(self, *args: Any, file: ElectionFile, vote: Vote, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.file, self.vote = file, vote
+        for n, (_post, key) in enumerate(vote.ballot.lines):
+            self.fields[f"m{n}"] = forms.ChoiceField(
+                label=file.get_candidate_name(key),
+                choices=list(ballot_marks.MARKS.items()),
+                required=False,
+                initial=tally.BLANK,
+            )
+        for post in vote.posts:
+            label = gettext("另选他人当%(post)s") % {"post": rules_text.get_post_title(file.state.rules, post.key)}
+            self.fields[post.key] = forms.CharField(label=label, max_length=60, required=False)
+
+    def posts(self) -> Iterator[tuple[str, int, list[tuple[int, forms.BoundField, bool]]]]:
+        """Yield each post with its number of seats and its lines: ballot position, field, and whether struck."""
+        lines = list(enumerate(self.vote.ballot.lines))
+        for post in self.vote.posts:
+            rows = [(n + 1, self[f"m{n}"], key in self.vote.ballot.struck) for n, (of, key) in lines if of == post.key]
+            yield rules_text.get_post_title(self.file.state.rules, post.key), post.seats, rows
+
+    def signs(self) -> list[tuple[str, str, str]]:
+        """Return each kind of mark with its button symbol and its name."""
+        return [(mark, sign, str(name)) for (mark, name), sign in zip(ballot_marks.MARKS.items(), "○×–?", strict=True)]
+
+    def written(self) -> list[forms.BoundField]:
+        """Return the fields for write-in names."""
+        return [self[post.key] for post in self.vote.posts]
+
+    def reading(self) -> tally.Reading:
+        """Return the ballot's marks and write-ins as a `tally.Reading`."""
+        data = self.cleaned_data
+        made = "".join(data.get(f"m{n}") or tally.BLANK for n in range(len(self.vote.ballot.lines)))
+        written = tuple(
+            (post.key, name)
+            for post in self.vote.posts
+            for name in ballot_marks.split_typed_names(data.get(post.key, ""))
+        )
+        return tally.Reading(made, written, void=data.get("whole") == ballot_marks.VOID)
+
+    def clean(self) -> None:
+        """Require a blank ballot to be marked as such, so that a double tap on the button does not enter one."""
+        reading, whole = self.reading(), self.cleaned_data.get("whole")
+        empty = not reading.marks.strip(tally.BLANK) and not reading.written
+        if empty and not whole:
+            raise forms.ValidationError(ballot_marks.NOTHING)
+        if whole == "blank" and not empty:
+            raise forms.ValidationError(ballot_marks.NOT_BLANK)

@@ -1,0 +1,106 @@
+"""The form for the totals of a counting table that tallied on paper."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from typing import Any
+
+from django import forms
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.election.forms.election_day import MAX_BALLOTS
+from mulin.apps.election.queries.election_file import ElectionFile
+from mulin.apps.election.rules import rules_text
+from mulin.apps.election.rules.paper_tallies import PaperSums
+from mulin.apps.election.rules.state import Vote
+from mulin.core.forms.fields import WholeNumberField
+from mulin.core.parsing import normalize_input
+from mulin.core.places.normalization import build_name_key, clean_typed_name
+
+_BETWEEN = re.compile(r"[、，,;；。\n]+")
+_NAME_AND_VOTES = re.compile(r"([^0-9:]{1,60})[: ]*([0-9]{1,5}) *[票张]?")
+
+
+def _build_count_field(label: Any, *, required: bool = False, least: int = 0) -> WholeNumberField:
+    return WholeNumberField(label=label, min_value=least, max_value=MAX_BALLOTS, required=required)
+
+
+class WriteInsField(forms.CharField):
+    """A form field for write-in names, each followed by its number of votes."""
+
+    def clean(self, value: Any) -> dict[str, int]:
+        """Parse the typed text into votes by name."""
+        found: dict[str, int] = {}
+        for part in filter(None, (normalize_input(one).strip() for one in _BETWEEN.split(super().clean(value)))):
+            match = _NAME_AND_VOTES.fullmatch(part)
+            name = clean_typed_name(match[1]) if match else ""
+            if not (match and build_name_key(name) and int(match[2])):
+                said = gettext("“%(typed)s”看不明白。请写名字和票数，比如：张三 12、李四 3。")
+                raise forms.ValidationError(said % {"typed": part})
+            if build_name_key(name) in map(build_name_key, found):
+                raise forms.ValidationError(gettext("%(name)s 写了两次，请写一个合计。") % {"name": name})
+            found[name] = int(match[2])
+        return found
+
+
+class PaperTotalsForm(forms.Form):
+    """The form for the figures of a signed tally sheet, in the order of its lines."""
+
+    papers = _build_count_field(_("这一桌一共多少张"), required=True, least=1)
+    void = _build_count_field(_("整张无效"))
+
+    def __init__(
+        self, *args: Any, file: ElectionFile, vote: Vote, entered: PaperSums | None = None, **kwargs: Any
+    ) -> None:
+        super().__init__(*args, **kwargs)
+        self.file, self.vote = file, vote
+        for n, (_post, key) in enumerate(vote.ballot.lines):
+            if key not in vote.ballot.struck:
+                self.fields[f"yes{n}"] = _build_count_field(
+                    gettext("%(name)s 赞成") % {"name": file.get_candidate_name(key)}, required=True
+                )
+                self.fields[f"no{n}"] = _build_count_field(
+                    gettext("%(name)s 反对") % {"name": file.get_candidate_name(key)}
+                )
+        for post in vote.posts:
+            facts = {"post": rules_text.get_post_title(file.state.rules, post.key)}
+            self.fields[post.key] = WriteInsField(
+                label=gettext("另选他人当%(post)s") % facts,
+                max_length=2000,
+                required=False,
+                help_text=_("比如：张三 12、李四 3"),
+            )
+            if len(vote.posts) > 1:
+                self.fields[f"spoiled_{post.key}"] = _build_count_field(gettext("只有%(post)s这一栏无效的张数") % facts)
+        if entered:
+            self._prefill_from_totals(entered)
+
+    def _prefill_from_totals(self, sums: PaperSums) -> None:
+        self.initial.update(papers=sums.papers, void=sums.void)
+        for n, (yes, no) in enumerate(zip(sums.yes, sums.no, strict=True)):
+            self.initial.update({f"yes{n}": yes, f"no{n}": no})
+        self.initial.update({f"spoiled_{post}": n for post, n in sums.spoiled.items()})
+        for post, names in sums.written.items():
+            self.initial[post] = "、".join(f"{name} {n}" for name, n in names.items())
+
+    def posts(self) -> Iterator[tuple[str, int, list[list[forms.BoundField]], list[forms.BoundField]]]:
+        """Yield each post with its seats, each candidate's for and against fields, and its other fields."""
+        for post in self.vote.posts:
+            lines = [n for n, (of, _key) in enumerate(self.vote.ballot.lines) if of == post.key]
+            pairs = [[self[f"yes{n}"], self[f"no{n}"]] for n in lines if f"yes{n}" in self.fields]
+            others = [self[name] for name in (post.key, f"spoiled_{post.key}") if name in self.fields]
+            yield rules_text.get_post_title(self.file.state.rules, post.key), post.seats, pairs, others
+
+    def sums(self) -> PaperSums:
+        """Return the typed figures as `PaperSums`, reading an empty field as zero."""
+        data, lines = self.cleaned_data, range(len(self.vote.ballot.lines))
+        return PaperSums(
+            papers=data["papers"],
+            void=data["void"] or 0,
+            spoiled={post.key: data.get(f"spoiled_{post.key}") or 0 for post in self.vote.posts},
+            yes=[data.get(f"yes{n}") or 0 for n in lines],
+            no=[data.get(f"no{n}") or 0 for n in lines],
+            written={post.key: data[post.key] for post in self.vote.posts},
+        )

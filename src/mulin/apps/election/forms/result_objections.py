@@ -1,0 +1,52 @@
+"""Forms for objecting to an election result, ruling on objections, and ordering a recount."""
+
+from __future__ import annotations
+
+from django import forms
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.election.forms.people import ObjectionForm
+from mulin.apps.election.forms.step_form import ReasonForm, StepForm, build_multiline_field, build_yes_no_field
+from mulin.apps.election.rules import result_text
+
+
+class OwnResultObjectionForm(StepForm):
+    """The form for a resident's own objection to an election result."""
+
+    text = build_multiline_field(_("结果哪里不对"), 1000)
+
+
+class ResultObjectionForm(ObjectionForm):
+    """The form in which staff take down an objection to an election result."""
+
+    def prepare(self) -> None:
+        """Relabel the fields, and show no deadline, since objections to a result have none."""
+        self.fields["person"].label, self.fields["text"].label = _("异议人"), _("异议内容")
+
+
+class ResultRulingForm(StepForm):
+    """The form for ruling on an objection to an election result."""
+
+    order = forms.TypedChoiceField(label=_("异议"), coerce=int, widget=forms.RadioSelect)
+    upheld = build_yes_no_field(_("处理结果"), _("成立"), _("不成立"))
+    reason = build_multiline_field(_("原因（公开）"), 200, help_text=_("不要写异议人的名字"))
+
+    def prepare(self) -> None:
+        """Offer the objections that await a ruling."""
+        waiting = [n for n, one in self.file.state.result_objections.items() if one.upheld is None]
+        self.set_choices("order", [(n, gettext("第 %(n)s 件") % {"n": n}) for n in waiting])
+
+
+class RecountForm(ReasonForm):
+    """The form for choosing a vote to recount and giving the reason."""
+
+    vote = forms.TypedChoiceField(label=_("重计哪一次"), coerce=int, widget=forms.RadioSelect)
+    field_order = ["vote"]
+
+    def prepare(self) -> None:
+        """Offer the votes whose results still stand."""
+        state = self.file.state
+        self.set_choices("vote", [(vote.number, result_text.format_vote_title(state, vote)) for vote in state.counted])
+        if len(state.counted) > 1:
+            self.fields["vote"].help_text = _("重计较早的一次，它以后各次投票的结果一并撤销")

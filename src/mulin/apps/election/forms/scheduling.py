@@ -1,0 +1,165 @@
+"""Forms for opening and rescheduling an election, posting its notices, and concluding it."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django import forms
+from django.db.models import QuerySet
+from django.utils import timezone
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.election.forms.step_form import StepForm
+from mulin.apps.election.queries import count, schedule
+from mulin.apps.election.queries.election_file import WRITE_IN_PREFIX
+from mulin.apps.election.queries.write_ins import suggest_spelling_merges
+from mulin.apps.election.rules.defaults import TITLES
+from mulin.core.forms.fields import DayField, MomentField, TokenForm, WholeNumberField
+from mulin.core.groups.models import Group
+from mulin.core.i18n.language import format_short_date
+
+
+def _build_room_field() -> forms.Field:
+    return forms.CharField(label=_("投票和计票地点"), max_length=80)
+
+
+def _build_posting_place_field() -> forms.Field:
+    return forms.CharField(label=_("张贴地点"), max_length=200)
+
+
+class ElectionForm(TokenForm):
+    """The form for opening a new election."""
+
+    group = forms.ModelChoiceField(
+        Group.objects.none(), label=_("换届的组织"), to_field_name="uuid", empty_label=_("请选择")
+    )
+    code = forms.ChoiceField(label=_("选举方式"), choices=list(TITLES.items()), widget=forms.RadioSelect)
+    starts_at = MomentField(label=_("投票时间"), planned=True, help_text=_("名单要提前 20 天公布，请留够日子"))
+    room = _build_room_field()
+    deputies = WholeNumberField(label=_("副主任（副书记）名额"), min_value=0, max_value=3, initial=1)
+    members = WholeNumberField(
+        label=_("委员名额"), min_value=1, max_value=8, initial=3, help_text=_("另有主任（书记）1 名")
+    )
+
+    def __init__(self, *args: Any, groups: QuerySet[Group], **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["group"].queryset = groups  # type: ignore[attr-defined]
+        if len(groups) == 1:
+            self.initial["group"] = groups[0]
+
+
+class RescheduleElectionForm(StepForm):
+    """The form for changing an election's time or room."""
+
+    starts_at = MomentField(label=_("投票时间"), planned=True)
+    room = _build_room_field()
+
+    def prepare(self) -> None:
+        """Prefill the current time and room."""
+        self.initial = {"starts_at": self.file.state.starts_at, "room": self.file.state.room}
+
+
+class NoticeForm(StepForm):
+    """The form for recording a posted election notice; `about` is the preselected kind of notice."""
+
+    kind = forms.ChoiceField(label=_("公告"), widget=forms.RadioSelect)
+    also = forms.MultipleChoiceField(label=_("同时张贴的"), required=False, widget=forms.CheckboxSelectMultiple)
+    on = DayField(label=_("张贴日期"), initial=timezone.localdate, help_text=_("以前贴的，照实写那一天"))
+    where = _build_posting_place_field()
+    photo = forms.FileField(label=_("张贴照片"), required=False, help_text=_("有选民名字的，照片不上网"))
+
+    def prepare(self) -> None:
+        """Offer this election's notices, and prefill the place where the last one was posted."""
+        state = self.file.state
+        kinds = [
+            one for one in schedule.list_election_dates(state) if one.notice and (one.notice != "result" or state.votes)
+        ]
+        said = _("%(title)s（最迟 %(day)s）")
+        self.set_choices(
+            "kind", [(one.notice, said % {"title": one.title, "day": format_short_date(one.day)}) for one in kinds]
+        )
+        waiting = [one for one in kinds if (one.stale or not one.hung) and one.notice != self.about]
+        self.set_choices("also", [(one.notice, one.title) for one in waiting])
+        self.initial.update(kind=self.about, where=state.notices[-1].where if state.notices else "")
+
+
+class AnnounceResultForm(StepForm):
+    """The form for announcing a result: facts about write-in names that could matter, and tally sheet photos."""
+
+    joins = forms.MultipleChoiceField(
+        label=_("读音相近的名字：确是同一个人的，请勾上"),
+        required=False,
+        widget=forms.CheckboxSelectMultiple,
+        help_text=_("由监票人看票决定；并在一起的写法会公布"),
+    )
+    women = forms.MultipleChoiceField(
+        label=_("另选的人里，哪几位是妇女"), required=False, widget=forms.CheckboxSelectMultiple
+    )
+    barred = forms.MultipleChoiceField(
+        label=_("另选的人里，哪几位没有被选举权"), required=False, widget=forms.CheckboxSelectMultiple
+    )
+
+    def prepare(self) -> None:
+        """Ask about write-ins on a tenth of the ballots or with similar spellings, and for each signed sheet."""
+        vote, names = self.file.state.running, set()
+        joins = []
+        if vote:
+            sums = count.compute_vote_totals(self.file, vote)
+            often = (
+                one.name for one in sums.lines if one.name.startswith(WRITE_IN_PREFIX) and one.yes * 10 >= sums.papers
+            )
+            joins = suggest_spelling_merges(self.file, sums)
+            names = set(
+                map(
+                    self.file.get_candidate_name,
+                    [*often, *(one.target for one in joins if one.target.startswith(WRITE_IN_PREFIX))],
+                )
+            )
+            for table in sorted(vote.on_paper):
+                self.fields[f"sheet{table}"] = forms.FileField(label=_("第 %(n)s 桌签了字的计票单照片") % {"n": table})
+        said = _("“%(written)s”的 %(votes)s 票算给%(name)s")
+        self.set_choices(
+            "joins",
+            [
+                (
+                    f"{one.name} {one.target}",
+                    said % {"written": one.name, "votes": one.votes, "name": self.file.get_candidate_name(one.target)},
+                )
+                for one in joins
+            ],
+        )
+        for field in ("women", "barred"):
+            self.set_choices(field, [(name, name) for name in sorted(names)])
+
+    def arguments(self) -> dict[str, Any]:
+        """Return the action's arguments, with merged spellings as pairs and the photos keyed by table."""
+        data = dict(self.cleaned_data)
+        sheets = [name for name in data if name.startswith("sheet")]
+        photos = {int(name.removeprefix("sheet")): data.pop(name).read() for name in sheets}
+        return {**data, "photos": photos, "joins": [tuple(one.split(" ", 1)) for one in data.get("joins", [])]}
+
+
+class InstallOfficersForm(StepForm):
+    """The form for recording that the result is posted, so that the elected take office."""
+
+    where = _build_posting_place_field()
+    photo = forms.FileField(label=_("张贴照片"), required=False)
+    approved_by = forms.CharField(
+        label=_("批准单位和文号（公开）"), max_length=80, help_text=_("比如：街道党工委〔2027〕3 号")
+    )
+    vacant = forms.BooleanField(label=_("缺额以后补选"), required=False)
+
+    def prepare(self) -> None:
+        """Ask about vacancies only if seats are open, and for an approval only in a party election."""
+        state = self.file.state
+        self.initial["where"] = state.notices[-1].where if state.notices else ""
+        if not state.open_seats:
+            del self.fields["vacant"]
+        if not state.rules.party:
+            del self.fields["approved_by"]
+
+
+class HandOverForm(StepForm):
+    """The form for the date on which the outgoing body handed over its work."""
+
+    on = DayField(label=_("移交完成日期"), initial=timezone.localdate)

@@ -1,0 +1,70 @@
+"""The base form and fields shared by an election's forms."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django import forms
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.election.actions.election_transaction import PersonOrName
+from mulin.apps.election.queries.election_file import ElectionFile
+from mulin.core.access import person_lookup
+from mulin.core.forms.fields import TokenForm
+from mulin.core.gate import Viewer
+from mulin.core.meetings.queries.name_matching import parse_unregistered_name
+
+PERSON_HELP_TEXT = _("姓名、门牌或卡号；没有居民登记的，在名字后面写“不在册”")
+
+
+def build_multiline_field(label: Any, most: int, rows: int = 3, **more: Any) -> forms.CharField:
+    """Build a form field for a few lines of text."""
+    return forms.CharField(label=label, max_length=most, widget=forms.Textarea(attrs={"rows": rows}), **more)
+
+
+def build_yes_no_field(label: Any, yes: Any, no: Any) -> forms.Field:
+    """Build a required yes/no radio field that cleans to a boolean."""
+    choices = [("yes", yes), ("no", no)]
+    return forms.TypedChoiceField(label=label, choices=choices, coerce="yes".__eq__, widget=forms.RadioSelect)
+
+
+class StepForm(TokenForm):
+    """The base form for one step of an election; `people` lists the fields that name a person."""
+
+    people: tuple[str, ...] = ()
+
+    def __init__(self, *args: Any, file: ElectionFile, viewer: Viewer, about: Any = None, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.file, self.viewer, self.about = file, viewer, about
+        self.prepare()
+
+    def prepare(self) -> None:
+        """Adapt the fields to this election; subclasses override this hook."""
+
+    def set_choices(self, name: str, choices: list[tuple[Any, Any]]) -> None:
+        """Set a field's choices, preselecting a required field's only one and dropping an optional field with none."""
+        field = self.fields[name]
+        if isinstance(field, forms.ChoiceField):
+            field.choices = choices
+        if len(choices) == 1 and field.required:
+            self.initial[name] = [choices[0][0]] if isinstance(field, forms.MultipleChoiceField) else choices[0][0]
+        elif not choices and not field.required:
+            del self.fields[name]
+
+    def resolve_person(self, name: str) -> PersonOrName:
+        """Return the person or unregistered name in a field; if the match is uncertain, the form asks."""
+        typed: str = self.cleaned_data[name]
+        if (stranger := parse_unregistered_name(typed)) is not None:
+            return stranger
+        return person_lookup.resolve_person_field(self, name, self.viewer)
+
+    def arguments(self) -> dict[str, Any]:
+        """Return the cleaned data as the action's keyword arguments, with people resolved and the photo read."""
+        data = self.cleaned_data | {name: self.resolve_person(name) for name in self.people}
+        return data | {"photo": data["photo"].read()} if data.get("photo") else data
+
+
+class ReasonForm(StepForm):
+    """The form for the public reason for cancelling, voiding or annulling."""
+
+    reason = forms.CharField(label=_("原因（公开）"), max_length=120)

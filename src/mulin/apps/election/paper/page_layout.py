@@ -1,0 +1,69 @@
+"""The header and footer shared by an election's printouts."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date
+from functools import cached_property
+from typing import Any
+
+from django.utils import dateformat, timezone
+from django.utils.translation import gettext as _
+
+from mulin.apps.election.queries.election_file import ElectionFile
+from mulin.core.i18n.language import is_english_active
+from mulin.core.places.queries import choose_duty_phone, find_subdistrict
+from mulin.engines.typeset import Block, Column, ListSheet, Poster, Record
+
+
+def format_long_date(day: date) -> str:
+    """Format a date in full, as in 2026年12月25日."""
+    return dateformat.format(day, "j F Y" if is_english_active() else "Y年n月j日")
+
+
+@dataclass
+class ElectionLetterhead:
+    """The shared data of an election's printouts: election, public URL, seat code URL, date and register day code."""
+
+    file: ElectionFile
+    link: str
+    door: str
+    day: date
+    day_code: str
+
+    @cached_property
+    def head(self) -> dict[str, Any]:
+        """Return the keyword arguments that every kind of sheet takes: community, phone, date and language."""
+        place = self.file.row.place
+        return {
+            "community": place.title,
+            "phone": choose_duty_phone(place, find_subdistrict()),
+            "day": self.day,
+            "english": is_english_active(),
+        }
+
+    @property
+    def when(self) -> str:
+        """Return the date and time of the vote as text."""
+        state = self.file.state
+        return f"{format_long_date(state.day)} {timezone.localtime(state.starts_at):%H:%M}"
+
+    def build_poster(self, kind: object, blocks: Sequence[Block], **more: Any) -> Poster:
+        """Build a wall notice, set on one page if it stays legible."""
+        row = self.file.row
+        by = row.group.title if self.file.state.rules.party else _("%(place)s选举委员会") % {"place": row.place.title}
+        more |= {"link": self.link, "day_code": self.day_code, "number": self.file.number, "signed": by}
+        return Poster(kind=str(kind), title=str(row), blocks=blocks, dense=True, **self.head, **more)
+
+    def build_record_sheet(self, title: object, blocks: Sequence[Block], **more: Any) -> Record:
+        """Build a sheet to fill in or to file."""
+        more.setdefault("standing", str(self.file.row))
+        return Record(title=str(title), number=self.file.number, blocks=blocks, **self.head, **more)
+
+    def build_list_sheet(
+        self, title: object, columns: Sequence[Column], rows: list[list[str]], intro: list[str], **more: Any
+    ) -> ListSheet:
+        """Build a sheet with a numbered list."""
+        intro = [f"{self.file.row} {self.file.number}", *intro]
+        return ListSheet(title=str(title), columns=columns, rows=rows, intro=intro, **self.head, **more)

@@ -1,0 +1,154 @@
+"""An election with its state and the related rows that its pages and printouts read."""
+
+from __future__ import annotations
+
+import hashlib
+from collections import Counter
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Any
+
+from django.db.models import QuerySet
+
+from mulin import canon
+from mulin.apps.election.models import Box, Candidate, Custody, Election, Pledge, Table
+from mulin.apps.election.rules.fold import compute_election_state
+from mulin.apps.election.rules.state import ElectionState, Vote
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.meetings import queries as meetings
+from mulin.core.meetings.models import Capacity
+from mulin.core.places.normalization import build_name_key
+from mulin.core.records.writing import load_thread_entries
+from mulin.engines.text.strokes import get_stroke_sort_key
+
+ELECTION_RELATIONS = ("thread", "place", "group", "meeting__thread")
+WRITE_IN_PREFIX = "+"  # before a name written in that belongs to no candidate yet
+
+
+@dataclass
+class ElectionFile:
+    """An election's row with the state computed from its entries."""
+
+    row: Election
+    state: ElectionState
+
+    @property
+    def number(self) -> str:
+        """Return the election's register number."""
+        return self.row.thread.number
+
+    @cached_property
+    def candidates(self) -> dict[str, Candidate]:
+        """Return the candidates, by the key that entries use for them."""
+        return {str(one.order): one for one in self.row.candidates.select_related("office")}
+
+    def get_candidate_name(self, key: str) -> str:
+        """Return a candidate's name as the ballot shows it, or the name in a write-in key."""
+        return key.removeprefix(WRITE_IN_PREFIX) if key.startswith(WRITE_IN_PREFIX) else str(self.candidates[key])
+
+    def sort_by_stroke_order(self, keys: Iterable[str]) -> list[str]:
+        """Sort candidate keys into ballot order, by the strokes of their names."""
+        rows = self.candidates
+        return sorted(keys, key=lambda key: (get_stroke_sort_key(rows[key].name), get_stroke_sort_key(rows[key].note)))
+
+    def build_write_in_resolver(self, vote: Vote) -> Callable[[str], str]:
+        """Return a function from a name written in at a vote to a candidate key; a shared name matches nobody.
+
+        A nomination that never reached a ballot gives way to one of the same name that did, because a wrong
+        post or note is corrected by withdrawing and nominating again.
+        """
+        printed = {key for one in self.state.votes[: vote.number] for _post, key in one.ballot.lines}
+        taken = {build_name_key(self.candidates[key].name) for key in printed}
+        rows = [
+            (key, one)
+            for key, one in [*self.candidates.items()][: vote.known or None]
+            if key in printed or one.proposer == Candidate.Proposer.BALLOT or build_name_key(one.name) not in taken
+        ]
+        bearers = Counter(build_name_key(one.name) for _key, one in rows)
+        keys = {build_name_key(one.name + one.note): key for key, one in rows if one.note}
+        keys |= {
+            build_name_key(one.name): key
+            for key, one in rows
+            if bearers[build_name_key(one.name)] == 1 or one.proposer == Candidate.Proposer.BALLOT
+        }
+
+        def find_key(name: str) -> str:
+            joined = vote.joined.get(compute_spelling_digest(name)) if vote.joined else None
+            return joined or keys.get(build_name_key(name), WRITE_IN_PREFIX + build_name_key(name))
+
+        return find_key
+
+    @cached_property
+    def pledges(self) -> dict[int, list[Pledge]]:
+        """Return the pledges, by the primary key of their candidate."""
+        found: dict[int, list[Pledge]] = {}
+        for one in Pledge.objects.filter(candidate__election=self.row):
+            found.setdefault(one.candidate_id, []).append(one)
+        return found
+
+    @cached_property
+    def boxes(self) -> dict[int, Box]:
+        """Return all of the election's ballot boxes by number, including removed ones."""
+        return {one.order: one for one in self.row.boxes.all()}
+
+    @cached_property
+    def headcount(self) -> tuple[int, int | None]:
+        """Return the number entitled to vote and, for an election at a meeting, how many of them signed in.
+
+        The outgoing committee also attends the representatives' meeting, but does not elect.
+        """
+        if self.row.meeting is None:
+            return self.row.voters.count(), None
+        meeting = meetings.load_meeting_state(self.row.meeting)
+        listed = {name for name, line in meeting.roll.items() if line.capacity == Capacity.REPRESENTATIVE}
+        return len(listed), len(listed & {seat.listed for seat in meeting.sitting_seats.values() if not seat.proxy})
+
+
+def list_visible_elections(viewer: Viewer, purpose: str = "list") -> QuerySet[Election]:
+    """Return the elections that the viewer may see or, with the purpose `run`, may run; latest first."""
+    return gate.filter_visible(Election.objects.select_related(*ELECTION_RELATIONS), viewer, purpose).order_by(
+        "-starts_at", "-pk"
+    )
+
+
+def load_election_file(row: Election) -> ElectionFile:
+    """Return an election's row together with the state computed from its entries."""
+    return ElectionFile(row, compute_election_state(load_thread_entries(row.thread)))
+
+
+def get_election_file_or_404(number: str, viewer: Viewer, purpose: str = "read") -> ElectionFile:
+    """Load the election with this number and its state, or raise 404 if the viewer has no access."""
+    return load_election_file(
+        gate.get_visible_or_404(
+            Election.objects.select_related(*ELECTION_RELATIONS), viewer, purpose, thread__number=number
+        )
+    )
+
+
+def _hash_canonical_json(*parts: Any) -> str:
+    return hashlib.sha256(canon.to_canonical_json(parts).encode()).hexdigest()
+
+
+def compute_spelling_digest(name: str) -> str:
+    """Return the digest that an entry stores instead of a write-in spelling counted for another name."""
+    return _hash_canonical_json(build_name_key(name))
+
+
+def compute_candidate_digest(one: Candidate, pledges: Iterable[Pledge]) -> str:
+    """Return the digest that an entry stores instead of a candidate's name, statement and pledges."""
+    return _hash_canonical_json(
+        str(one.uuid), one.name, one.note, one.speech, [(row.text, str(row.due_on)) for row in pledges]
+    )
+
+
+def compute_custody_digest(one: Custody) -> str:
+    """Return the digest of a ballot box handover, leaving out the custodians' names so they can be erased."""
+    return _hash_canonical_json(one.box.order, one.seal, int(one.at.timestamp()))
+
+
+def compute_table_digest(table: Table) -> str:
+    """Return the salted digest that an entry stores instead of a counting table's ballots."""
+    rows = table.sheets.order_by("number").values_list("number", "first", "second", "agreed", "decided")
+    return _hash_canonical_json(str(table.salt), list(rows))

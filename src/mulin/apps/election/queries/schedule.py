@@ -1,0 +1,224 @@
+"""An election's calendar, counted back from election day, its next step, and its candidates as pages show them."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import date, timedelta
+
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.election.models import Candidate, Pledge
+from mulin.apps.election.queries.election_file import ElectionFile
+from mulin.apps.election.rules import ballots, result_text, rules_text, voting
+from mulin.apps.election.rules.preparation import NOTICES, WRITTEN_ELSEWHERE
+from mulin.apps.election.rules.state import ElectionState
+from mulin.core.places.normalization import build_name_key
+
+STEPS = {
+    "list": gettext_lazy("名单"),
+    "candidates": gettext_lazy("候选人"),
+    "ballots": gettext_lazy("印选票"),
+    "boxes": gettext_lazy("投票"),
+    "count": gettext_lazy("唱票、计票"),
+    "result": gettext_lazy("出结果"),
+    "offices": gettext_lazy("上任"),
+}
+COMMITTEE_DAYS, EARLIER, CANDIDATES_DAYS, VOTING_DAYS = 15, 10, 5, 3  # customs: no national law sets these days
+
+
+@dataclass(frozen=True)
+class ElectionPlan:
+    """An election's next step, the obstacles to it, and all steps as the progress bar shows them."""
+
+    step: str
+    against: list[str]
+    steps: list[tuple[str, str, str]]
+
+
+def describe_ambiguous_names(file: ElectionFile) -> list[str]:
+    """Return a warning for each name that two candidates on the next ballot share without distinguishing notes."""
+    rows = [file.candidates[key] for key in {key for _post, key in ballots.build_next_ballot(file.state).lines}]
+    return sorted(
+        {
+            _("有两位都叫%(name)s，请给每一位写上不同的区别。") % {"name": one.name}
+            for one in rows
+            for other in rows
+            if one != other and build_name_key(one.name) == build_name_key(other.name) and one.note in {"", other.note}
+        }
+    )
+
+
+def list_ballot_name_obstacles(file: ElectionFile) -> list[str]:
+    """Return the reasons why the names on the next ballot cannot be printed yet.
+
+    A write-in who stands again must first pass the eligibility check, because only a checked write-in is
+    barred from the count.
+    """
+    keys = dict.fromkeys(key for _post, key in ballots.build_next_ballot(file.state).lines)
+    said = _("%(name)s 是选票上另选的，要参加下一次投票：请先在“候选人”里点名字，记下审查或者退出。")
+    return [
+        *describe_ambiguous_names(file),
+        *(said % {"name": file.get_candidate_name(key)} for key in keys if not file.candidates[key].stands),
+    ]
+
+
+def _compute_next_step(file: ElectionFile) -> tuple[str, list[str]]:
+    state = file.state
+    if vote := state.running:
+        if vote.phase == "voting":
+            return "boxes", list(ballots.list_voter_list_obstacles(state, file.headcount[0]))
+        wrong = voting.describe_result_obstacle(vote)
+        return ("count", [wrong] if vote.tables else []) if wrong else ("result", [])
+    if state.over or not state.open_seats:
+        return "" if state.over else "offices", []
+    if against := list(ballots.list_voter_list_obstacles(state, file.headcount[0])):
+        return "list", against
+    against = [*ballots.list_candidate_obstacles(state), *list_ballot_name_obstacles(file)]
+    return "candidates" if against else "ballots", against
+
+
+def build_election_plan(file: ElectionFile) -> ElectionPlan:
+    """Return an election's next step with its obstacles and the progress bar."""
+    step, against = _compute_next_step(file)
+    at = [*STEPS, ""].index(step)
+    marks = ["done" if place < at else "now" if place == at else "todo" for place in range(len(STEPS))]
+    titles: dict[str, object] = dict(STEPS)
+    if file.state.recommending:
+        titles |= {
+            "ballots": _("印推荐票"),
+            "boxes": result_text.get_recommendation_round_title(file.state),
+            "result": _("推荐结果"),
+        }
+        titles["offices"] = _("正式选举")
+    return ElectionPlan(
+        step, against, [(str(title), "", mark) for title, mark in zip(titles.values(), marks, strict=True)]
+    )
+
+
+@dataclass(frozen=True)
+class ElectionCalendarRow:
+    """A date in an election's calendar; `notice` must be posted by then, and `hung` is when it was."""
+
+    day: date
+    title: str
+    notice: str = ""
+    hung: date | None = None
+    stale: bool = False
+
+    @property
+    def printable(self) -> bool:
+        """Return whether Mulin prints this date's notice."""
+        return bool(self.notice) and self.notice not in WRITTEN_ELSEWHERE
+
+
+def list_election_dates(state: ElectionState) -> list[ElectionCalendarRow]:
+    """Return an election's deadlines and notice dates, in order."""
+    rules, day = state.rules, state.day
+    listed = day - timedelta(days=rules.list_days or VOTING_DAYS)
+    last = state.objections_until or listed + timedelta(days=rules.objection_days)
+    notices = {
+        "committee": None if rules.party else listed - timedelta(days=COMMITTEE_DAYS),
+        "day": listed - timedelta(days=EARLIER),
+        "list": listed,
+        "rulings": last + timedelta(days=rules.ruling_days) if state.list_objections else None,
+        "audit": day - timedelta(days=CANDIDATES_DAYS),
+        "candidates": day - timedelta(days=CANDIDATES_DAYS),
+        "meeting": day - timedelta(days=CANDIDATES_DAYS),
+        "proxies": day - timedelta(days=min(1, rules.proxy_days))
+        if state.proxies or state.find_first_posting_date("proxies")
+        else None,
+        "voting": day - timedelta(days=VOTING_DAYS),
+    }
+    found = [
+        ElectionCalendarRow(by, str(NOTICES[kind]), kind, state.find_first_posting_date(kind), kind in state.stale)
+        for kind, by in notices.items()
+        if by
+    ]
+    if rules.objection_days:
+        found.append(ElectionCalendarRow(last, _("对名单申诉的最后一天")))
+    if rules.proxies:
+        found.append(ElectionCalendarRow(day - timedelta(days=rules.proxy_days), _("办委托的最后一天")))
+    found.append(ElectionCalendarRow(day, _("投票，当场计票")))
+    found.append(
+        ElectionCalendarRow(
+            day, str(NOTICES["result"]), "result", state.find_first_posting_date("result"), "result" in state.stale
+        )
+    )
+    if rules.handover_days:
+        found.append(
+            ElectionCalendarRow(
+                day + timedelta(days=rules.handover_days), _("移交工作的最后一天"), hung=state.handed_on
+            )
+        )
+    return sorted(found, key=lambda one: one.day)
+
+
+def list_overdue_notices(state: ElectionState, today: date) -> list[str]:
+    """Return the titles of overdue or outdated notices; these block no step, so nothing else reports them."""
+    if state.over or state.decided or (state.running and state.running.boxes):
+        return []
+    waiting = (one for one in list_election_dates(state) if one.notice in {"day", "candidates", "voting"})
+    return [one.title for one in waiting if one.stale or (one.day <= today and not one.hung)]
+
+
+@dataclass(frozen=True)
+class CandidateRow:
+    """A candidate as pages show one; `won` is the office won, if any."""
+
+    row: Candidate
+    posts: str
+    woman: bool
+    checked: bool
+    withdrawn: str
+    won: str
+    pledges: list[Pledge]
+    lapsed: bool = False
+
+    @property
+    def proposed(self) -> str:
+        """Describe who nominated the candidate."""
+        if self.row.proposer == Candidate.Proposer.VOTERS:
+            return _("%(n)s 名选民联名提名") % {"n": self.row.proposers}
+        return str(Candidate.Proposer(self.row.proposer).label)
+
+
+def list_candidate_rows(file: ElectionFile) -> list[CandidateRow]:
+    """Return the candidates for display, ordered by highest post and then by stroke order.
+
+    A write-in is included only if elected or standing again, or if the election has a recommendation round.
+    """
+    state, found = file.state, []
+    won = {key: rules_text.get_post_title(state.rules, post) for post, keys in state.seated.items() for key in keys}
+    ballot_lines = [line for vote in state.votes for line in vote.ballot.lines]
+    later = {key for _post, key in (*ballot_lines, *ballots.build_next_ballot(state).lines)}
+    for key in sorted(
+        file.sort_by_stroke_order(state.runners),
+        key=lambda key: min(map(rules_text.POSTS.index, state.runners[key].posts)),
+    ):
+        one, row = state.runners[key], file.candidates[key]
+        if not one.written or key in won or key in later or state.rules.recommends:
+            posts = _("、").join(rules_text.get_post_title(state.rules, post) for post in one.posts)
+            pledges = file.pledges.get(row.pk, [])
+            found.append(
+                CandidateRow(row, posts, one.woman, one.checked, one.withdrawn, won.get(key, ""), pledges, one.lapsed)
+            )
+    return found
+
+
+def list_elected_by_post(file: ElectionFile) -> list[tuple[str, str]]:
+    """Return each filled post with the names of those elected to it."""
+    seated, rules = file.state.seated, file.state.rules
+    return [
+        (rules_text.get_post_title(rules, post), _("、").join(map(file.get_candidate_name, keys)))
+        for post, keys in seated.items()
+        if keys
+    ]
+
+
+def describe_election_seats(state: ElectionState) -> str:
+    """Describe the posts and their numbers of seats in one line."""
+    said = _("%(post)s %(n)s 名")
+    return _("、").join(
+        said % {"post": rules_text.get_post_title(state.rules, post), "n": n} for post, n in state.seats.items()
+    )

@@ -1,0 +1,97 @@
+"""Queries for the voter register, and for the places by which it is compiled and split among polling stations."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+from django.db.models import Count, Q, QuerySet
+
+from mulin.apps.election.models import Box, Voter
+from mulin.apps.election.queries.election_file import ElectionFile
+from mulin.apps.election.rules.defaults import ADULT
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.people.ages import build_under_age_filter
+from mulin.core.people.models import Person
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.normalization import build_natural_sort_key
+from mulin.core.places.queries import list_path_prefixes
+
+MOST_AT_ONCE = 500
+
+
+def list_community_subplaces(file: ElectionFile) -> list[tuple[Place, str]]:
+    """Return the community's compounds, hamlets and buildings, each with an unambiguous name."""
+    home = file.row.place
+    rows = Place.objects.filter(path__startswith=home.path).exclude(kind=Kind.DOOR).exclude(pk=home.pk)
+    return [
+        (one, f"{one.parent.title} {one.title}" if one.parent and one.parent_id != home.pk else one.title)
+        for one in sorted(rows.select_related("parent"), key=lambda one: build_natural_sort_key(one.path))
+    ]
+
+
+def _filter_unregistered_residents(file: ElectionFile, place: Place, viewer: Viewer) -> QuerySet[Person]:
+    day = file.state.day
+    rows = Person.objects.filter(Q(left_on=None) | Q(left_on__gt=day), place_path__startswith=place.path)
+    rows = rows.exclude(build_under_age_filter(ADULT, day)).exclude(
+        pk__in=file.row.voters.exclude(person=None).values("person")
+    )
+    return gate.filter_visible(rows, viewer, "list")
+
+
+def list_unregistered_residents(file: ElectionFile, place: Place, viewer: Viewer) -> list[Person]:
+    """Return a place's residents who may be adults on election day and are not on the voter register."""
+    return list(
+        _filter_unregistered_residents(file, place, viewer)
+        .select_related("place")
+        .order_by("place_path", "pk")[:MOST_AT_ONCE]
+    )
+
+
+def count_unregistered(file: ElectionFile, viewer: Viewer) -> Counter[str]:
+    """Count the unregistered residents of every place in the community, by path."""
+    homes = _filter_unregistered_residents(file, file.row.place, viewer).values_list("place_path", flat=True)
+    return Counter(path for home in homes for path in list_path_prefixes(home))
+
+
+def list_visible_voters(file: ElectionFile, viewer: Viewer, words: str = "") -> QuerySet[Voter]:
+    """Return the voters that the viewer may see, in order of registration, optionally filtered by name."""
+    rows = file.row.voters.filter(name__contains=words) if words else file.row.voters.all()
+    return gate.filter_visible(rows, viewer, "list").order_by("pk")
+
+
+def list_voters_by_door(file: ElectionFile) -> list[Voter]:
+    """Return the whole voter register in door order, for printouts."""
+    rows = file.row.voters.select_related("person__place__parent", "holder")
+    return sorted(
+        rows, key=lambda one: (build_natural_sort_key(one.person.place_path) if one.person else ["~"], one.pk)
+    )
+
+
+class StationAssigner:
+    """A lookup of each voter's ballot box: the mobile box, else the nearest place's station, else the first."""
+
+    def __init__(self, file: ElectionFile) -> None:
+        self.boxes = [file.boxes[order] for order in file.state.boxes]
+        served = Box.objects.filter(pk__in=[one.pk for one in self.boxes], places__isnull=False)
+        # In reverse order a place precedes its ancestors, so the first match is the most specific.
+        pairs = sorted(served.values_list("places__path", "order"), reverse=True)
+        self.places = [(path, file.boxes[order]) for path, order in pairs]
+
+    def find_voter_box(self, voter: Voter) -> Box | None:
+        """Return a voter's ballot box, or None while there is no polling station."""
+        return self._find_box_for_home(voter.box_id, voter.person.place_path if voter.person else "")
+
+    def count_ballots_by_box(self, voters: QuerySet[Voter]) -> Counter[Box | None]:
+        """Count the ballots that each box may issue; a proxy's ballot is issued where its holder votes."""
+        found: Counter[Box | None] = Counter()
+        rows = voters.filter(holder=None).values_list("box", "person__place_path").order_by()
+        for box, home, own, proxies in rows.annotate(own=Count("pk", distinct=True), proxies=Count("held")):
+            found[self._find_box_for_home(box, home or "")] += own + proxies
+        return found
+
+    def _find_box_for_home(self, mobile: int | None, home: str) -> Box | None:
+        if mobile:
+            return next(one for one in self.boxes if one.pk == mobile)
+        first = next((one for one in self.boxes if not one.mobile), None)
+        return next((box for path, box in self.places if home.startswith(path)), first)

@@ -1,0 +1,55 @@
+"""The stored text form of a typed ballot: a mark per printed line, then a line per write-in name.
+
+Equal readings give equal texts, so two typists are compared by the database.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+
+from django.utils.translation import gettext_lazy as _
+
+from mulin.core.places.normalization import clean_typed_name
+from mulin.engines import tally
+
+VOID = "void"
+EMPTY = "empty"  # nothing written on a ballot without printed names; no text at all means not typed yet
+MARKS = {tally.FOR: _("赞成"), tally.AGAINST: _("反对"), tally.BLANK: _("没画"), tally.UNCLEAR: _("看不清")}
+PAPER = _("整张票")
+WHOLE = {"": _("有效票"), "blank": _("整张空白"), VOID: _("整张无效")}
+NOTHING = _("一处也没有点。真是空白票，请选“整张空白”。")
+NOT_BLANK = _("选了“整张空白”，上面却有记号。")
+_BETWEEN = re.compile(r"[、，,;；/\n]+")
+_SHORT_NAMES = re.compile(r"[\u3400-\U0003ffff]{2,4}(?: [\u3400-\U0003ffff]{2,4})+")
+
+
+def split_typed_names(typed: str) -> list[str]:
+    """Split several names typed into one field.
+
+    >>> split_typed_names("王 五、李四 张小三，Li Ming")
+    ['王五', '李四', '张小三', 'Li Ming']
+    """
+    parts = [clean_typed_name(part) for part in _BETWEEN.split(typed)]
+    return [name for part in parts if part for name in (part.split() if _SHORT_NAMES.fullmatch(part) else [part])]
+
+
+def serialize_ballot_reading(reading: tally.Reading) -> str:
+    r"""Return the stored text form of a ballot's reading.
+
+    >>> serialize_ballot_reading(tally.Reading("ox-", (("member", "王五"),))), serialize_ballot_reading(tally.Reading("ox-", void=True))
+    ('ox-\nmember 王五', 'void')
+    """
+    if reading.void:
+        return VOID
+    return "\n".join([reading.marks, *(f"{post} {name}" for post, name in sorted(set(reading.written)))]) or EMPTY
+
+
+def parse_ballot_reading(text: str, key_of: Callable[[str], str] = str) -> tally.Reading:
+    """Parse a ballot's stored text; `key_of` maps a write-in name to a candidate key."""
+    if text == VOID:
+        return tally.Reading(void=True)
+    if text == EMPTY:
+        return tally.Reading()
+    marks, *written = text.split("\n")
+    return tally.Reading(marks, tuple((line.partition(" ")[0], key_of(line.partition(" ")[2])) for line in written))

@@ -1,0 +1,173 @@
+"""The default rules of each kind of election, with each figure's legal source; local rules are versions of these."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field, fields, replace
+from datetime import date
+from typing import Any
+
+from django.utils.translation import gettext_lazy as _
+
+from mulin.core.meetings.rules.laws import format_citation
+from mulin.core.meetings.rules.procedure import LOCAL, UNVERIFIED
+from mulin.engines import tally
+from mulin.engines.tally import Share
+
+HALF = Share(1, 2, strictly=True)
+ADULT = 18
+TITLES = {
+    "residents": _("居委会选举（全体选民）"),
+    "households": _("居委会选举（每户一位代表）"),
+    "representatives": _("居委会选举（居民代表）"),
+    "villagers": _("村委会选举（全体选民）"),
+    "party": _("党组织公推直选"),
+}
+
+
+@dataclass(frozen=True)
+class ElectionRules:
+    """One dated version of an election's rules; a figure not in `sources` is a custom that a place may change.
+
+    `base` says of whom the majority is counted: those who `voted`, or all `entitled`. `second` is the least
+    share of the ballots in a further vote; without it the first majority applies again. `surplus` is the
+    share by which candidates must outnumber seats, beyond the one extra that is always needed. The choices
+    are explained in `rules_text.CHOICES`.
+    """
+
+    code: str
+    starts_on: date = date(2026, 1, 1)
+    body: str = "committee"
+    held_in: str = "community"
+    least_seats: int = 5
+    most_seats: int = 9
+    term_years: int = 5
+    list_days: int = 20
+    objection_days: int = 5
+    ruling_days: int = 3
+    proposers: int = 10
+    surplus: Share | None = None
+    turnout: Share = HALF
+    majority: Share = HALF
+    base: str = "voted"
+    second: Share | None = field(default_factory=lambda: Share(1, 3))
+    proxies: int = 3
+    handover_days: int = 10
+    proxy_days: int = 1
+    mobile_keepers: int = 3
+    margin: str = "total"
+    two_posts: str = "higher"
+    relatives: str = "post"
+    woman: str = "reserved"
+    void: str = "post"
+    nomination: str = "named"
+    sources: Mapping[str, str] = field(default_factory=dict, compare=False)
+
+    @property
+    def name(self) -> str:
+        """Return the title of these rules in the visitor's language."""
+        return str(TITLES[self.code])
+
+    @property
+    def by_meeting(self) -> bool:
+        """Return whether the voters are listed and signed in at a meeting instead of on a voter register."""
+        return self.code == "representatives"
+
+    @property
+    def in_hall(self) -> bool:
+        """Return whether everybody votes in one room, into one box that stays in sight."""
+        return self.code in {"representatives", "party"}
+
+    @property
+    def recommends(self) -> bool:
+        """Return whether a recommendation round, which elects nobody, precedes the choice of candidates."""
+        return self.party or self.nomination == "vote"
+
+    @property
+    def party(self) -> bool:
+        """Return whether this is a party election: residents recommend, a higher body approves slate and result."""
+        return self.body == "branch"
+
+    @property
+    def counting(self) -> tally.Rules:
+        """Return these rules in the form that the tally engine takes."""
+        return tally.Rules(
+            turnout=self.turnout,
+            turnout_of=tally.Base.PRESENT if self.base == "entitled" else tally.Base.RETURNED,
+            majority=self.majority,
+            base=tally.Base.DUE if self.base == "entitled" else tally.Base.RETURNED,
+            second_majority=self.second,
+            too_many=tally.Voids.BALLOT if self.void == "whole" else tally.Voids.POST,
+            twice=tally.Twice.LINES if self.two_posts == "void" else tally.Twice.HIGHER,
+            carry_down=self.two_posts == "down",
+            women=int(self.woman == "reserved"),
+        )
+
+    def source(self, name: str) -> str:
+        """Return the legal source of one figure, or `LOCAL` for a custom."""
+        return self.sources.get(name, LOCAL)
+
+    def facts(self) -> dict[str, Any]:
+        """Return the rules with their sources as an entry stores them, so an election needs no rules table."""
+        made = {one.name: getattr(self, one.name) for one in fields(self)}
+        if self.nomination == "named":  # as earlier releases wrote them
+            del made["nomination"]
+        shares = {name: [one.of, one.out_of, one.strictly] for name, one in made.items() if isinstance(one, Share)}
+        return made | shares | {"starts_on": self.starts_on.isoformat(), "sources": dict(self.sources)}
+
+
+def parse_election_rules(facts: Mapping[str, Any], sources: Mapping[str, str] | None = None) -> ElectionRules:
+    """Build election rules from their stored form; the rules table passes their `sources` separately."""
+    made: dict[str, Any] = {name: Share(*one) if isinstance(one, list) else one for name, one in facts.items()}
+    made["starts_on"] = date.fromisoformat(facts["starts_on"])
+    made.setdefault("sources", sources or {})
+    return ElectionRules(**made)
+
+
+def _build_source_citations(law: str, articles: Mapping[int, str]) -> dict[str, str]:
+    return {name: format_citation(law, article) for article, names in articles.items() for name in names.split()}
+
+
+_BOTH = {8: "seats", 14: "code term_years", 17: "list_days objection_days ruling_days"}
+_COUNT = "turnout majority second proxies"
+RESIDENTS = ElectionRules(
+    "residents",
+    sources=_build_source_citations("residents", {**_BOTH, 18: "proposers surplus", 19: _COUNT, 25: "handover_days"}),
+)
+SHIPPED = {
+    one.code: one
+    for one in (
+        RESIDENTS,
+        replace(RESIDENTS, code="households"),
+        replace(RESIDENTS, code="representatives", turnout=Share(2, 3, strictly=True), proxies=0, mobile_keepers=0),
+        ElectionRules(
+            "villagers",
+            held_in="village",
+            least_seats=3,
+            most_seats=7,
+            proposers=1,
+            sources=_build_source_citations(
+                "villagers", {**_BOTH, 18: f"proposers surplus {_COUNT}", 24: "handover_days"}
+            ),
+        ),
+        ElectionRules(
+            "party",
+            body="branch",
+            held_in="",
+            least_seats=3,
+            list_days=0,
+            objection_days=0,
+            ruling_days=0,
+            proposers=1,
+            surplus=Share(1, 5),
+            turnout=Share(4, 5),
+            base="entitled",
+            second=None,
+            proxies=0,
+            handover_days=0,
+            mobile_keepers=0,
+            woman="free",
+            sources=dict.fromkeys(f"code seats term_years proposers surplus {_COUNT}".split(), UNVERIFIED),
+        ),
+    )
+}

@@ -1,0 +1,251 @@
+"""State transitions before and after voting: date, notices, voter list, objections, candidates, boxes, offices."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import date, datetime, timedelta
+
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.election.rules import ballots, rules_text
+from mulin.apps.election.rules.defaults import parse_election_rules
+from mulin.apps.election.rules.state import CandidateState, ElectionState, Fact, Notice, Objection
+from mulin.core.i18n.language import format_short_date
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Refusal, require
+
+MAX_CANDIDATES, MAX_BOXES = 30, 40
+NOTICES = {
+    "committee": gettext_lazy("选举委员会名单"),
+    "audit": gettext_lazy("离任审计结果"),
+    "meeting": gettext_lazy("候选人见面会通知"),
+    "day": gettext_lazy("选举日公告"),
+    "list": gettext_lazy("选民名单"),
+    "rulings": gettext_lazy("申诉处理结果"),
+    "candidates": gettext_lazy("候选人公告"),
+    "proxies": gettext_lazy("委托投票名单"),
+    "voting": gettext_lazy("投票公告"),
+    "result": gettext_lazy("选举结果公告"),
+}
+WRITTEN_ELSEWHERE = frozenset({"committee", "audit", "meeting"})  # Mulin records them, and does not print them
+NOTICES_NAMING_VOTERS = frozenset(
+    {"list", "rulings", "proxies"}
+)  # they name voters, so neither they nor their photos are on the web
+PRINTED = gettext_lazy("选票已经印了，现在不能改。要改，请先把这次投票作废。")
+CLOSED = gettext_lazy("投票已经开始，名单和委托不能再改。")
+
+
+def _parse_past_date(fact: Fact, at: datetime) -> date:
+    day = date.fromisoformat(fact["on"])
+    if not to_local_date(at) - timedelta(days=366) <= day <= to_local_date(at):
+        raise Refusal(_("日期要是今天，或者一年以内已经过去的一天。"))
+    return day
+
+
+def build_initial_election_state(fact: Fact) -> ElectionState:
+    """Build an election's state from its first entry, which holds the rules."""
+    rules = parse_election_rules(fact["rules"])
+    seats = {post: fact["seats"][post] for post in rules_text.POSTS if fact["seats"].get(post)}
+    if not rules.least_seats <= sum(seats.values()) <= rules.most_seats:
+        raise Refusal(
+            _("一共写了 %(n)s 个名额。") % {"n": sum(seats.values())} + rules_text.format_rule_citation(rules, "seats")
+        )
+    starts_at = datetime.fromisoformat(fact["starts_at"])
+    return ElectionState(rules, starts_at, fact["room"], seats, blank_lines=fact.get("blank_lines", False))
+
+
+def apply_election_rescheduled(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
+    """Change an election's time or room, marking the posted notices that state them as outdated."""
+    require(not (state.running and state.running.boxes), _("票箱已经开了，不能改日子。"))
+    stale = state.stale | ({"day", "voting"} & {one.kind for one in state.notices})
+    return replace(state, starts_at=datetime.fromisoformat(fact["starts_at"]), room=fact["room"], stale=stale)
+
+
+def apply_election_cancelled(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
+    """Cancel an election, unless somebody is elected, a vote is running or an objection to a result is open."""
+    require(not any(state.seated.values()), _("已经有人当选，不能取消。"))
+    require(not state.running, _("选票已经印了，请先把这次投票作废。"))
+    require(not state.contested, _("对结果的异议还没有答复。"))
+    return replace(state, cancelled=fact["reason"])
+
+
+def apply_election_notice_posted(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
+    """Add a posted notice to an election's state."""
+    notice = Notice(fact["kind"], _parse_past_date(fact, at), fact["where"], fact["photo"])
+    if notice.kind == "list":
+        require(fact["listed"], _("名单上还没有人。"))
+    if notice.kind == "result":
+        require(not state.running, _("票还没有计完，或者还有没对上的地方，不能公布结果。"))
+        require(state.votes and notice.on >= to_local_date(state.votes[-1].ended_at or at), _("那一天还没有结果。"))
+    return replace(
+        state,
+        notices=(*state.notices, notice),
+        stale=state.stale - {notice.kind},
+        listed=fact.get("listed", state.listed),
+    )
+
+
+def require_open_register(state: ElectionState, at: datetime) -> None:
+    """Refuse changes to the voter register from the start of election day until the running vote ends."""
+    require(not (state.running and to_local_date(at) >= state.day), CLOSED)
+
+
+def apply_voters_changed(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
+    """Adjust the length of the posted voter list and mark that notice as outdated."""
+    require_open_register(state, at)
+    return replace(state, listed=state.listed + fact["by"], stale=state.stale | {"list"})
+
+
+def apply_proxy_changed(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
+    """Adjust the number of proxies, refusing one that was given after the deadline."""
+    require_open_register(state, at)
+    if fact["by"] > 0 and _parse_past_date(fact, at) > state.day - timedelta(days=state.rules.proxy_days):
+        raise Refusal(_("委托办得太晚了。") + rules_text.format_rule_citation(state.rules, "proxy_days"))
+    proxies = state.proxies + fact["by"]
+    stale = (
+        state.stale | {"proxies"} if proxies or state.find_first_posting_date("proxies") else state.stale - {"proxies"}
+    )
+    return replace(state, proxies=proxies, stale=stale)
+
+
+def apply_list_objected(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
+    """Add an objection to the voter list, refusing one made outside the objection period."""
+    day, hung_on, last = _parse_past_date(fact, at), state.find_first_posting_date("list"), state.objections_until
+    if hung_on is None or last is None or day < hung_on:
+        raise Refusal(_("名单公布以后才能申诉。"))
+    if day > last:
+        said = _("申诉到 %(day)s 为止。") % {"day": format_short_date(last)}
+        raise Refusal(said + rules_text.format_rule_citation(state.rules, "objection_days"))
+    require_open_register(state, at)
+    return replace(state, objections=(*state.objections, Objection(day)))
+
+
+def apply_list_ruled(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
+    """Record the election committee's ruling on an objection to the voter list."""
+    objections = list(state.objections)
+    one = objections[fact["order"] - 1]
+    require(one.upheld is None and not one.vote, _("这件申诉已经处理了。"))
+    objections[fact["order"] - 1] = replace(one, upheld=fact["upheld"])
+    return replace(state, objections=tuple(objections), stale=state.stale | {"rulings"})
+
+
+def _replace_candidate(state: ElectionState, key: str, runner: CandidateState) -> ElectionState:
+    stale = (
+        state.stale | {"candidates"}
+        if state.find_first_posting_date("candidates") and not state.decided
+        else state.stale
+    )
+    return replace(state, runners={**state.runners, key: runner}, stale=stale)
+
+
+def apply_candidate_nominated(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
+    """Add a nominated candidate to an election's state."""
+    require(not state.running, PRINTED)
+    require(sum(not one.written for one in state.runners.values()) < MAX_CANDIDATES, _("候选人太多了。"))
+    unfilled = {post for post, held in state.seated.items() if len(held) < state.seats[post]}
+    require(fact["posts"] and unfilled.issuperset(fact["posts"]), _("请选还有名额的职务。"))
+    if fact["proposer"] == "voters" and fact["proposers"] < state.rules.proposers:
+        said = _("联名的只有 %(n)s 位。") % {"n": fact["proposers"]}
+        raise Refusal(said + rules_text.format_rule_citation(state.rules, "proposers"))
+    runner = CandidateState(
+        tuple(fact["posts"]), fact["digest"], fact["woman"], frozenset(fact["kin"]), since=len(state.decided)
+    )
+    return _replace_candidate(state, fact["key"], runner)
+
+
+def apply_candidate_profile_changed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
+    """Update a candidate's profile; once the candidate has been voted on, only the note may change."""
+    one = state.runners[fact["key"]]
+    require(not state.running, PRINTED)
+    voted_on = any(key == fact["key"] for vote in state.decided for _post, key in vote.ballot.lines)
+    require(not voted_on or fact["note_only"], _("大家已经照这些话投过票，不能再改。"))
+    runners = {key: replace(other, kin=other.kin - {fact["key"]}) for key, other in state.runners.items()}
+    one = replace(one, digest=fact["digest"], woman=fact["woman"], kin=frozenset(fact["kin"]))
+    return _replace_candidate(replace(state, runners=runners), fact["key"], one)
+
+
+def count_recommendations(state: ElectionState, key: str) -> tuple[int, str]:
+    """Return a candidate's highest number of votes for one post in the recommendation round, and that post."""
+    lines = [line for vote in state.counted if vote.recommending for line in vote.sums.lines if line.name == key]
+    return max(((line.yes, line.post) for line in lines), default=(0, ""))
+
+
+def _require_recommendation_order(state: ElectionState, key: str) -> None:
+    """Refuse to confirm a nominee while one with more nomination votes is neither confirmed nor withdrawn."""
+    votes, post = count_recommendations(state, key)
+    for other, one in state.runners.items():
+        more, under = count_recommendations(state, other)
+        passed_over = more > votes and post in {"", under} and not (one.checked or one.withdrawn)
+        require(not passed_over, _("还有得票更多的人没有审查。请按得票多少确定；不符合条件的，先取消资格。"))
+
+
+def apply_candidate_checked(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
+    """Mark a candidate as having passed the eligibility check."""
+    one = state.runners[fact["key"]]
+    require(not state.running, PRINTED)
+    first = _("先由党员和居民推荐，再由上级党委确定候选人。") if state.rules.party else _("先投票提名，再审查。")
+    require(not state.recommending, first)
+    require(not one.checked and not one.withdrawn, _("这一位已经审查过了，或者已经退出。"))
+    if state.rules.nomination == "vote" and not (state.decided or one.lapsed):
+        _require_recommendation_order(state, fact["key"])
+    kin = one.kin | frozenset(fact.get("kin", ()))
+    return _replace_candidate(state, fact["key"], replace(one, checked=True, lapsed=False, kin=kin))
+
+
+def apply_candidate_check_lapsed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
+    """Cancel a candidate's eligibility check because the checker now has a stake in the election."""
+    require(not state.running, PRINTED)
+    return _replace_candidate(state, fact["key"], replace(state.runners[fact["key"]], checked=False, lapsed=True))
+
+
+def apply_candidate_withdrawn(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
+    """Withdraw a candidate, striking the name on a printed ballot and voiding the vote if too few remain.
+
+    Once a box is open the vote stands; otherwise a loser could undo it by withdrawing.
+    """
+    one, vote = state.runners[fact["key"]], state.running
+    require(not one.withdrawn, _("这一位已经退出了。"))
+    after = _replace_candidate(state, fact["key"], replace(one, withdrawn=fact["reason"]))
+    if vote is None:
+        return after
+    require(all(fact["key"] not in post.held for post in vote.ballot.posts), _("请等这次投票有了结果再记。"))
+    vote = replace(vote, ballot=replace(vote.ballot, struck=vote.ballot.struck | {fact["key"]}))
+    if not vote.boxes and any(ballots.describe_candidate_shortages(after, vote.ballot)):
+        vote = replace(vote, phase="void", ended_at=at)
+    return replace(after, votes=(*state.votes[:-1], vote))
+
+
+def apply_box_added(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
+    """Add a polling station or a mobile box to an election's state."""
+    require(not (state.running and state.running.boxes), _("票箱已经开了，不能再加。"))
+    require(len(state.boxes) < MAX_BOXES, _("票箱太多了。"))
+    return replace(state, boxes={**state.boxes, fact["box"]: fact["mobile"]})
+
+
+def apply_box_removed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
+    """Remove a ballot box from future votes, unless it is sealed or a box is already open."""
+    vote = state.running
+    require(fact["box"] in state.boxes, _("没有这个票箱。"))
+    require(not (vote and (vote.boxes or fact["box"] in vote.seals)), _("封过的票箱要开箱计票，不能撤。"))
+    return replace(state, boxes={key: one for key, one in state.boxes.items() if key != fact["box"]})
+
+
+def apply_offices_begun(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
+    """Record that the elected take office, once the result is posted and uncontested."""
+    require(not state.running and any(state.seated.values()), _("还没有选举结果。"))
+    require(state.find_first_posting_date("result") and "result" not in state.stale, _("请先把选举结果贴出来。"))
+    if state.open_seats:
+        require(state.may_leave_vacant, _("名额还没有选满，请先再选一次。"))
+        require(fact["vacant"], _("名额还没有选满：请再选一次，或者勾上“缺额以后补选”。"))
+    held = {key for keys in state.seated.values() for key in keys}
+    require(not any(held.issuperset(pair) for pair in state.relatives), _("当选的人里有近亲属，上任以前要有一位退出。"))
+    require(not state.contested, _("对结果的异议还没有答复。"))
+    return replace(state, begun_on=to_local_date(at), approved_by=fact.get("approved_by", ""))
+
+
+def apply_work_handed_over(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
+    """Record the date on which the outgoing body handed over its work."""
+    require(state.begun_on and not state.handed_on, _("现在没有要移交的工作。"))
+    require(_parse_past_date(fact, at) >= state.day, _("移交不会在选举日以前。"))
+    return replace(state, handed_on=_parse_past_date(fact, at))

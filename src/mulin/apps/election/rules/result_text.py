@@ -1,0 +1,136 @@
+"""Sentences that explain why a vote is valid or void, and why each candidate is elected or not."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.election.rules import rules_text
+from mulin.apps.election.rules.state import ElectionState, Objection, SetAside, Vote
+from mulin.core.i18n.language import format_short_date
+from mulin.engines.tally import Fault, Outcome, Reason
+
+
+def get_recommendation_round_title(state: ElectionState) -> str:
+    """Return the title of the recommendation or nomination round that precedes the election."""
+    return _("民主推荐") if state.rules.party else _("投票提名")
+
+
+def format_vote_title(state: ElectionState, vote: Vote) -> str:
+    """Return a vote's title; void votes keep their number, because their ballots bear it."""
+    if vote.recounts:
+        return _("%(vote)s（重新计票）") % {"vote": format_vote_title(state, state.votes[vote.recounts - 1])}
+    if vote.recommending:
+        return get_recommendation_round_title(state)
+    held = sum(not (one.recommending or one.recounts) for one in state.votes[: vote.number])
+    return _("第 %(n)s 次投票") % {"n": held}
+
+
+def describe_result_set_aside(state: ElectionState, why: SetAside) -> str:
+    """Describe who set a result aside, when and why."""
+    said = {
+        "recount": _("%(day)s，%(body)s决定重新计票，下面的票数不再算数。原因：%(reason)s"),
+        "follows": _("%(day)s，%(body)s决定重计前一次投票，这次的结果一并撤销。原因：%(reason)s"),
+        "annulled": _("%(day)s，%(body)s认定选举无效，下面的票数不再算数。原因：%(reason)s"),
+    }[why.kind]
+    return said % {
+        "day": format_short_date(why.on),
+        "body": rules_text.get_deciding_body_name(state.rules, why.body),
+        "reason": why.reason,
+    }
+
+
+def describe_objection_ruling(state: ElectionState, one: Objection) -> str:
+    """Describe the outcome of an objection to a result, without the objector's name or text."""
+    if one.upheld is None:
+        return _("%(day)s收到一件异议，正在处理。") % {"day": format_short_date(one.on)}
+    said = (
+        _("%(day)s收到的异议，%(body)s认为成立：%(reason)s")
+        if one.upheld
+        else _("%(day)s收到的异议，%(body)s认为不成立：%(reason)s")
+    )
+    return said % {
+        "day": format_short_date(one.on),
+        "body": rules_text.get_deciding_body_name(state.rules, one.body),
+        "reason": one.reason,
+    }
+
+
+def describe_counting_method(vote: Vote) -> str:
+    """Describe whether a vote was counted ballot by ballot or tallied on paper."""
+    if not vote.on_paper:
+        return _("计票方式：两人逐张录入。")
+    if vote.on_paper == vote.tables.keys():
+        return _("计票方式：纸上画正字，两人分别录入合计，计票单拍照存档。")
+    said = _("计票方式：第 %(tables)s 桌纸上画正字，两人分别录入合计；其余各桌两人逐张录入。")
+    return said % {"tables": _("、").join(map(str, sorted(vote.on_paper)))}
+
+
+def describe_void_vote(state: ElectionState, vote: Vote) -> str:
+    """Explain why a vote is void."""
+    facts = {**vars(vote.turnout), "least": state.rules.turnout.least(vote.due)}
+    if vote.reason:
+        return _("宣布作废：%(reason)s") % {"reason": vote.reason}
+    if Fault.MORE_THAN_ISSUED in vote.faults:
+        return _("收回 %(returned)s 张，比发出的 %(issued)s 张多，这次投票无效。") % facts
+    if Fault.MORE_THAN_DUE in vote.faults:
+        return _("发出 %(issued)s 张，比有选举权的 %(due)s 位多，这次投票无效。") % facts
+    if vote.faults:
+        facts["voted"] = getattr(vote.turnout, state.rules.counting.turnout_of)
+        said = _("%(due)s 位里至少要 %(least)s 位参加，只有 %(voted)s 位，这次投票无效。") % facts
+        return said + rules_text.format_rule_citation(state.rules, "turnout")
+    return _("有人退出以后候选人不够了，这批选票作废。")
+
+
+def describe_valid_vote(state: ElectionState, vote: Vote) -> list[str]:
+    """Explain by which rules a vote is valid, and how many votes a candidate needs."""
+    rules = state.rules
+    if vote.result is None and not rules.party:
+        return [_("投票提名按得票多少确定候选人，不产生当选人。")]
+    if vote.result is None:
+        return [_("推荐只是给上级党委确定候选人作参考，不产生当选人。")]
+    facts = {"due": vote.due, "least": rules.turnout.least(vote.due), "needed": vote.result.needed}
+    valid_by, won_by = (
+        rules_text.get_rule_figure(rules, one) for one in ("turnout", "second" if vote.ballot.vote > 1 else "majority")
+    )
+    return [
+        _("这次投票有效：%(due)s 位里至少要 %(least)s 位参加，也就是%(words)s（%(ground)s）。")
+        % {**facts, "words": valid_by.words, "ground": valid_by.ground},
+        _("至少 %(needed)s 票才能当选：%(words)s（%(ground)s）。")
+        % {**facts, "words": won_by.words, "ground": won_by.ground},
+    ]
+
+
+def describe_candidate_outcome(state: ElectionState, one: Outcome, name_of: Callable[[str], str]) -> str:
+    """Describe whether and why a candidate was elected or not."""
+    if one.reason == Reason.RELATIVE:
+        said = _("没当选：近亲属%(name)s排在前面") % {"name": name_of(one.because)}
+    elif one.reason == Reason.HOLDS_POST:
+        said = _("已经当选%(post)s") % {"post": rules_text.get_post_title(state.rules, one.because)}
+    else:
+        said = {
+            Reason.ELECTED: _("当选"),
+            Reason.WOMANS_SEAT: _("当选：留给妇女的名额"),
+            Reason.TIED: _("票数相同，要再选"),
+            Reason.TIED_RELATIVES: _("和近亲属票数相同，要再选"),
+            Reason.TOO_FEW_VOTES: _("没当选：还差 %(n)s 票") % {"n": one.missing},
+            Reason.OUTVOTED: _("没当选：票数够了，别人更多"),
+            Reason.SEAT_KEPT: _("没当选：这个名额留给妇女"),
+            Reason.WITHDRAWN: _("已退出"),
+            Reason.NOT_ELIGIBLE: _("不能当选"),
+            Reason.VOTE_VOID: _("投票无效"),
+        }[one.reason]
+    if one.carried:
+        said += _("（加上较高职务的 %(carried)s 票，共 %(votes)s 票）") % {"carried": one.carried, "votes": one.votes}
+    return said
+
+
+def describe_count_guarantees() -> list[str]:
+    """Return the sentences on what the ballot count proves and what it cannot prove."""
+    return [
+        _("每张票当众唱一遍。两个人各录一遍每张票，或者各录一遍纸上的合计，对上了才算。谁都可以照各桌的数重算。"),
+        _("结果贴在墙上，也记在公开台账里。以后有人改动，对一对墙上的数，或者凭选举以后的当日校验码，都查得出来。"),
+        _("这些不能证明票箱没被动过、唱票的人没念错、没有人被逼着或者收了好处投票。这要靠大家到场看，纸票封存备查。"),
+        _("选票上没有号码，号码只在存根上。唱票时写在背面的顺序号，是混匀以后才写的，对不上任何人。"),
+    ]

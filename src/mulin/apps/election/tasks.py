@@ -1,0 +1,68 @@
+"""Election tasks: each next deadline from two weeks ahead, and logins for the elected; candidates are recused."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+
+from django.db.models import Exists, OuterRef, Q, QuerySet
+from django.urls import reverse
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.election.models import Candidate, Election
+from mulin.apps.election.policies import RUN_PERMISSION, list_recusing_candidacies, list_runnable_elections
+from mulin.core.access.models import Login
+from mulin.core.gate import Viewer
+from mulin.core.records import tasks
+from mulin.core.records.days import to_local_date
+
+AHEAD = timedelta(days=14)
+MANAGE = "access.manage"
+LOGINS_DUE, LOGINS_LISTED = timedelta(days=7), timedelta(days=30)  # not everybody wants one, so the task lapses
+
+
+def _list_elections_due_soon(viewer: Viewer, now: datetime) -> QuerySet[Election]:
+    return list_runnable_elections(viewer).filter(due_on__lte=to_local_date(now) + AHEAD)
+
+
+def _list_elected_without_login(viewer: Viewer, now: datetime) -> QuerySet[Candidate]:
+    today = to_local_date(now)
+    staff = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True)
+    hers = staff.filter(Q(resident=OuterRef("person")) | Q(resident=None, display_name=OuterRef("name")))
+    new = Q(office__starts_on__gte=today - LOGINS_LISTED, office__ends_on__gte=today)
+    return Candidate.objects.filter(viewer.build_scope_filter(MANAGE, "election__place__path"), new, ~Exists(hers))
+
+
+def register_tasks() -> None:
+    """Register the election tasks, and withhold the tasks of an election's meeting from its candidates."""
+    tasks.register_recusal(
+        "election", tasks.Recusal("meeting.call", list_recusing_candidacies, "election__meeting__thread__number")
+    )
+    tasks.register(
+        tasks.TaskType(
+            name="election.next",
+            title=_("推进换届选举"),
+            verb=RUN_PERMISSION,
+            icon="vote",
+            rows=_list_elections_due_soon,
+            day="due_on",
+            text="thread__title",
+            key="thread__number",
+            url=lambda number: reverse("election:keep", args=[number]),
+            covers=("election.Election.due_on",),
+            place="place__path",
+        ),
+        tasks.TaskType(
+            name="election.login",
+            title=_("给新当选的人开通账号"),
+            verb=MANAGE,
+            icon="key-round",
+            rows=_list_elected_without_login,
+            day="office__starts_on",
+            due=lambda day: day + LOGINS_DUE,
+            text="office__holder_name",
+            whom="office__group__name",
+            key="uuid",
+            url=lambda _key: reverse("access:new_staff"),
+            place="election__place__path",
+        ),
+    )

@@ -1,0 +1,114 @@
+"""Recording the committee's yearly appraisal; two unfit grades in a row end a member's office."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from datetime import date, datetime, timedelta
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.governance.actions.numbered_records import open_governance_thread, save_governance_record
+from mulin.apps.governance.models import Rating, Review
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.groups.actions import end_group_membership, end_office
+from mulin.core.groups.models import Group, GroupKind, Membership, Office
+from mulin.core.groups.office_holders import ServingMember
+from mulin.core.meetings import audience, rules
+from mulin.core.meetings.actions.eligibility import require_supervisor_in_chair
+from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction
+from mulin.core.meetings.models import Capacity, Listed
+from mulin.core.notifications import direct_recipients
+from mulin.core.people.models import Person
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Refusal, require
+
+Votes = tuple[int, int, int]  # fit, fair, unfit
+
+
+class EndsOffice(Refusal):
+    """A refusal raised when the votes would end an office and nobody has confirmed the count."""
+
+
+def record_committee_ratings(
+    *, number: str, votes: Mapping[Listed, Votes], by: Viewer, now: datetime, confirmed: bool = False, key: str = ""
+) -> None:
+    """Record or correct the appraisal votes for every committee member on the meeting's list."""
+    with meeting_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
+            return
+        meeting = held.meeting
+        day = to_local_date(meeting.starts_at or now)
+        review = _get_or_create_editable_review(held, day)
+        require(set(votes) == set(meeting.roll.filter(capacity=Capacity.COMMITTEE)), _("每一位成员都要评。"))
+        recorder = Person.objects.filter(uuid=by.person).values_list("pk", flat=True).first() if by.person else None
+        review.ratings.all().delete()
+        for line, (fit, fair, unfit) in votes.items():
+            member, facts = ServingMember(line.person, line.name), {"name": line.name, "n": review.present}
+            require(not member.is_same_person(recorder, by.name), _("被评议的人不能记票，请街道或者另一位同事来记。"))
+            require(
+                0 < fit + fair + unfit <= review.present,
+                _("%(name)s 的票加起来要在 1 到 %(n)s 之间，请重新清点。") % facts,
+            )
+            rating = Rating(review=review, person=line.person, name=line.name, fit=fit, fair=fair, unfit=unfit)
+            rating.dismissed = rating.grade == "unfit" and _was_unfit_last_time(review, member)
+            if rating.dismissed and not confirmed:
+                raise EndsOffice(_("%(name)s 连续两次不称职，记下以后职务终止，不能再改。请再核对票数。") % facts)
+            rating.save()
+            if rating.dismissed:
+                _dismiss_committee_member(review, member, day, now)
+        save_governance_record(held.writer, review, "committee_rated", "closed")
+        rated = [
+            audience.Recipient(direct_recipients.build_person_addressee(line.person)) for line in votes if line.person
+        ]
+        audience.notify_recipients(rated, about=review.thread.number, text="对您的民主评议结果公布了。", now=now)
+
+
+def _get_or_create_editable_review(held: MeetingTransaction, day: date) -> Review:
+    """Return a meeting's committee appraisal, creating it if needed, and refuse if it can no longer be changed."""
+    meeting, state = held.meeting, held.state
+    if state.procedure is None or not state.procedure.supervisor_chairs or state.opened_at is None:
+        raise Refusal(_("民主评议的会开起来以后，才能记票。"))
+    later = Review.objects.filter(place=meeting.place, meeting__starts_at__gt=meeting.starts_at)
+    require(not later.exists(), _("后来又评议过，这一次不能再记、再改。"))
+    if review := Review.objects.filter(meeting=meeting).first():
+        final = state.confirmed_at or review.ratings.filter(dismissed=True).exists()
+        require(not final, _("纪要已经确认，或者已有职务终止，票数不能再改。"))
+        return review
+    require_supervisor_in_chair(state, day)
+    # Closing signs everybody out, so votes typed in afterwards are measured at the moment before.
+    at = max(state.opened_at, state.closed_at - timedelta(microseconds=1)) if state.closed_at else held.writer.now
+    lost = rules.describe_missing_quorum(state.procedure, state, at)
+    require(not lost, lost)
+    return Review.objects.create(
+        thread=open_governance_thread(held.writer, "rating", "民主评议结果", meeting.place),
+        place=meeting.place,
+        meeting=meeting,
+        present=rules.compute_headcount_at(state.procedure, state, at).counted,
+    )
+
+
+def _was_unfit_last_time(review: Review, member: ServingMember) -> bool:
+    earlier = (
+        Review.objects.filter(place=review.place).exclude(pk=review.pk).order_by("meeting__starts_at", "pk").last()
+    )
+    ratings = earlier.ratings.all() if earlier else ()
+    return any(member.is_same_person(one.person_id, one.name) and one.grade == "unfit" for one in ratings)
+
+
+def _dismiss_committee_member(review: Review, member: ServingMember, day: date, now: datetime) -> None:
+    """End a member's committee offices and membership, and notify the sub-district office of the vacancy."""
+    where = {
+        "group__kind": GroupKind.COMMITTEE,
+        "group__place_path__startswith": review.place.path,
+        "starts_on__lte": day,
+    }
+    for office in Office.objects.filter(**where).exclude(ends_on__lte=day):
+        if member.is_same_person(office.person_id, office.holder_name):
+            end_office(office=office, on=max(day, office.starts_on + timedelta(days=1)), by=SYSTEM, now=now)
+    for row in Membership.objects.filter(**where, ends_on=None):
+        if member.is_same_person(row.person_id, row.person.name):
+            end_group_membership(group=row.group, person=row.person, on=day, by=SYSTEM, now=now)
+    offices = Group.objects.filter(kind=GroupKind.OFFICE, ended_on=None)
+    recipients = [audience.Recipient(direct_recipients.build_unit_addressee(one, review.place.path)) for one in offices]
+    text = f"{review.place.name}有一位居（村）委会成员连续两次被评议不称职，职务终止。"
+    audience.notify_recipients(recipients, about=review.thread.number, text=text, now=now)

@@ -1,0 +1,103 @@
+"""Tasks of self-government: a demanded meeting, and the meetings that are due each quarter, half-year or year."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import UTC, date, datetime
+from functools import partial
+from typing import Any
+
+from django.db.models import Case, Exists, JSONField, OuterRef, Q, QuerySet, Subquery, TextField, Value, When
+from django.db.models.fields.json import KT
+from django.db.models.functions import Cast, Coalesce, Concat
+from django.urls import reverse
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.governance import queries, rules
+from mulin.apps.governance.models import Demand
+from mulin.core.gate import Viewer
+from mulin.core.meetings.models import LocalFigures, ProcedureVersion
+from mulin.core.places.models import Place
+from mulin.core.places.queries import list_communities
+from mulin.core.practices.state import get_feature_switches
+from mulin.core.records import tasks
+from mulin.core.records.days import to_local_date
+
+PERMISSION = "meeting.call"
+NEVER = datetime(2000, 1, 1, tzinfo=UTC)
+TITLES = {"assembly": _("召开村民会议"), "delegates": _("召开代表会议"), "appraisal": _("组织民主评议")}
+
+
+def _list_unscheduled_demands(viewer: Viewer, _now: datetime) -> QuerySet[Demand]:
+    meetings = queries.list_demanded_meetings(OuterRef("thread__number"), OuterRef("body"))
+    called = Exists(meetings.exclude(state__in=["wanted", "inquorate"]))
+    return Demand.objects.filter(
+        viewer.build_scope_filter(PERMISSION, "place__path"), ~called, state=Demand.State.REACHED
+    )
+
+
+def _list_regular_meeting_places(body: str, viewer: Viewer, now: datetime) -> QuerySet[Place]:
+    """Return the viewer's own communities, each keyed `months,own months:code`.
+
+    The sub-district office gets no such tasks; it has one overview instead.
+    """
+    paths = [grant.path for grant in viewer.grants if grant.verb == PERMISSION and grant.path.count("/") > 1]
+    if not paths:
+        return Place.objects.none()
+    own = list_communities().filter(path__in=paths)
+    code = Case(*(When(kind=kind, then=Value(code)) for kind, code in rules.PROCEDURES[body].items()))
+    begun = Q(code=OuterRef("procedure"), starts_on__lte=to_local_date(now))
+    street = _build_interval_subquery(ProcedureVersion.objects.filter(begun), "facts")
+    local = _build_interval_subquery(LocalFigures.objects.filter(begun, place=OuterRef("pk")), "figures")
+    return own.alias(procedure=code).alias(
+        task=Concat(street, Value(","), local, Value(":"), "code", output_field=TextField())
+    )
+
+
+def _build_interval_subquery(versions: QuerySet[Any], column: str) -> Subquery:
+    newest = versions.alias(json=Cast(column, JSONField())).order_by("-starts_on")
+    return Subquery(newest.values(n=KT("json__every_months"))[:1])
+
+
+def _refine_to_current_period(task: tasks.Task, today: date) -> tasks.Task | None:
+    """Turn a task dated by the last meeting into the next deadline, or None if this period has had its meeting."""
+    written, _colon, code = task.key.partition(":")
+    if not (months := min((int(one) for one in written.split(",") if one), default=0)):
+        return None
+    since = get_feature_switches().get_enabled_since("governance", task.place)
+    due = rules.compute_next_meeting_deadline(
+        None if task.due == NEVER.date() else task.due, months, today, since=since
+    )
+    return replace(task, key=code, due=due) if due <= rules.compute_period_end(today, months) else None
+
+
+def register_tasks() -> None:
+    tasks.register(
+        tasks.TaskType(
+            name="governance.demanded",
+            title=_("安排联名会议"),
+            verb=PERMISSION,
+            rows=_list_unscheduled_demands,
+            day="due_on",
+            text="topic",
+            key="thread__number",
+            url=lambda number: reverse("governance:demand", args=[number]) + "?do=convene",
+            covers=("governance.Demand.due_on",),
+            place="place__path",
+        )
+    )
+    for body, title in TITLES.items():
+        tasks.register(
+            tasks.TaskType(
+                name=f"governance.{body}",
+                title=title,
+                verb=PERMISSION,
+                rows=partial(_list_regular_meeting_places, body),
+                day=Coalesce(queries.build_last_meeting_subquery(body), Value(NEVER)),
+                text="name",
+                key="task",
+                url=lambda code: reverse("governance:community", args=[code]),
+                refine=_refine_to_current_period,
+                place="path",
+            )
+        )

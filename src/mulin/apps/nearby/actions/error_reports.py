@@ -1,0 +1,48 @@
+"""Residents' reports of mistakes about a facility, and the result of checking them."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.nearby.actions.map_thread import map_transaction
+from mulin.apps.nearby.models import Report, ReportedProblem
+from mulin.core.gate import Viewer
+from mulin.core.places.models import Facility
+from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records import idempotency
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Refusal
+
+MAX_OPEN_REPORTS = 5  # reports of one facility that wait at the same time say enough
+
+
+def report_facility_error(
+    *, facility: Facility, what: str, words: str, by: Viewer, now: datetime, key: str = ""
+) -> None:
+    """Record a resident's report that a facility's page is wrong; a repeat without text is ignored."""
+    if what not in ReportedProblem.values:
+        raise Refusal(_("请选哪里不对。"))
+    with map_transaction(facility.place_path, by=by, now=now, moves=False) as acts:
+        if idempotency.claim_form_token(key, now=now) is not None:
+            return
+        waiting = Report.objects.filter(facility=facility, looked_at=None)
+        if waiting.filter(what=what, words="").exists() and not words.strip():
+            return
+        if waiting.count() >= MAX_OPEN_REPORTS:
+            raise Refusal(_("好几位邻居已经说过，社区正要去看。谢谢您。"))
+        Report.objects.create(
+            facility=facility, place_path=facility.place_path, what=what, words=collapse_whitespace(words)[:200], at=now
+        )
+        acts.add_entry("place_reported", place=str(facility.uuid), name=facility.name, what=what)
+
+
+def record_facility_check(*, facility: Facility, right: bool, by: Viewer, now: datetime) -> None:
+    """Record whether the open reports on a facility proved right on site, and erase their text."""
+    require_permission_at(by, "map.edit", facility.place_path)
+    with map_transaction(facility.place_path, by=by, now=now) as acts:
+        if Report.objects.filter(facility=facility, looked_at=None).update(looked_at=now, right=right, words=""):
+            acts.add_entry("report_looked_at", place=str(facility.uuid), name=facility.name, right=right)
+        Facility.objects.filter(pk=facility.pk).update(checked_on=to_local_date(now))

@@ -1,0 +1,152 @@
+"""Staff pages for adding and removing local corrections to the map."""
+
+from __future__ import annotations
+
+import json
+from uuid import UUID
+
+from django.contrib import messages
+from django.http import Http404, HttpResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.nearby.actions import map_corrections
+from mulin.apps.nearby.actions.map_corrections import MAP_EDIT_PERMISSION
+from mulin.apps.nearby.desk.facilities import build_overview_link, handle_map_click
+from mulin.apps.nearby.desk.map_picker import build_map_picker, compute_map_centre
+from mulin.apps.nearby.forms.desk import MapCorrectionForm
+from mulin.apps.nearby.queries.correction_preview import preview_map_correction
+from mulin.core import gate
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.places.list_filters import build_community_filter
+from mulin.core.places.models import EditKind, Place, WayEdit
+from mulin.core.places.opening_hours import describe_opening_hours
+from mulin.core.places.opening_hours_parser import parse_opening_hours
+from mulin.core.places.queries import get_community_title, list_permitted_communities
+from mulin.core.places.walking_network import build_in_force_filter, load_walking_map
+from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error
+from mulin.core.workbench import (
+    Action,
+    ActionSubject,
+    Cell,
+    ChoiceFilter,
+    Column,
+    Export,
+    Link,
+    Listing,
+    SearchFilter,
+    serve_action,
+    serve_list,
+)
+
+KIND_SPECIFIC_FIELDS = {EditKind.GATE.value: "hours", EditKind.PATH.value: "steps"}  # fields that only one kind has
+
+
+def _format_correction_name(row: WayEdit) -> str:
+    return f"{row.get_kind_display()} {row.name}".strip()
+
+
+@declare_page_access(verb=MAP_EDIT_PERMISSION)
+def list_map_corrections(request: Request) -> HttpResponse:
+    """List the map corrections in force today."""
+    viewer = request.viewer
+    rows = WayEdit.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION)).filter(
+        build_in_force_filter(to_local_date(timezone.now()))
+    )
+    listing = Listing(
+        title=gettext_lazy("路网标注"),
+        subtitle=_("地图上没有的门、小路、坡道和施工"),
+        parent=build_overview_link(),
+        rows=rows.order_by("place_path", "-pk"),
+        filters=[
+            SearchFilter(_("名称"), ["name", "source"], storable=True),
+            ChoiceFilter("kind", _("类别"), EditKind.choices),
+            build_community_filter(viewer, MAP_EDIT_PERMISSION),
+        ],
+        columns=[
+            Column(
+                gettext_lazy("标注"),
+                lambda row: Cell(
+                    _format_correction_name(row),
+                    note=describe_opening_hours(parse_opening_hours(row.hours)) if row.hours else "",
+                ),
+                sort="kind",
+            ),
+            Column(gettext_lazy("社区"), lambda row: get_community_title(row.place_path), sort="place_path"),
+            Column(gettext_lazy("信息来源"), lambda row: Cell(row.source, style="wraps")),
+            Column(gettext_lazy("开始日期"), "starts_on", sort="starts_on"),
+            Column(gettext_lazy("结束日期"), "ends_on", sort="ends_on"),
+            Column(
+                _("操作"),
+                lambda row: Cell(_("删除"), reverse("nearby:unmark", args=[row.uuid]), style="link"),
+                exported=False,
+            ),
+        ],
+        export=Export(NOBODY),
+    )
+    return serve_list(request, listing, "nearby/marks.html", {"kinds": EditKind.choices})
+
+
+@declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
+def start_map_correction(request: Request, kind: str) -> HttpResponse:
+    """Show the form for a map correction, preview its effect on walking times, and save it."""
+    viewer, now = request.viewer, timezone.now()
+    known, mine = load_walking_map(now), list_permitted_communities(viewer, MAP_EDIT_PERMISSION)
+    if kind not in EditKind.values:
+        raise Http404
+    if known is None:
+        return render(request, "nearby/no_ways.html")
+    near: Place | None = mine.filter(code=request.POST.get("community", "").replace("\x00", "")).first() or mine.first()
+    shown = build_map_picker(
+        known, request.POST, start=compute_map_centre(known, near), points=[], many=kind == EditKind.PATH
+    )
+    form = MapCorrectionForm(request.POST or None, communities=mine, initial={"community": near.code if near else ""})
+    for name in {"hours", "steps"} - {KIND_SPECIFIC_FIELDS.get(kind)}:
+        del form.fields[name]
+    status, effect = 200, None
+    only_the_map = handle_map_click(request, form, shown)
+    # The button carries what was previewed, so a point or hour changed afterwards is previewed again.
+    seen = "|".join(form.data.get(name, "") for name in ("points", "hours", "steps"))
+    if not only_the_map and request.method == "POST":
+        status = INVALID_FORM_STATUS
+        if form.is_valid():
+            data = form.cleaned_data
+            home = data.pop("community")
+            with refusal_as_form_error(form):
+                asked = {name: data[name] for name in ("hours", "steps") if name in data}
+                map_corrections.require_enough_points(kind, data["points"])
+                effect = preview_map_correction(
+                    known, WayEdit(kind=kind, points=json.dumps(data["points"]), **asked), now=now
+                )
+                if request.POST.get("seen", seen) == seen:
+                    map_corrections.add_map_correction(kind=kind, place_path=home.path, by=viewer, now=now, **data)
+                    messages.success(request, _("已保存标注，步行时间已重新计算。"))
+                    return redirect("nearby:marks")
+                status = 200
+    context = {"form": form, "placing": shown, "kind": kind, "preview": effect, "seen": seen}
+    context |= {
+        "title": _("新增标注：%(kind)s") % {"kind": EditKind(kind).label},
+        "parent": Link(_("路网标注"), reverse("nearby:marks")),
+    }
+    return render(request, "nearby/mark_new.html", context, status=status)
+
+
+@declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
+def confirm_map_correction_end(request: Request, uuid: UUID) -> HttpResponse:
+    """Ask for confirmation, then end a map correction."""
+    row = gate.get_visible_or_404(WayEdit.objects.all(), request.viewer, "read", uuid=uuid)
+    gate.require_permission(request.viewer, "change", row)
+    action = Action(
+        _("删除标注"),
+        lambda _form: map_corrections.end_map_correction(row=row, by=request.viewer, now=timezone.now()),
+        note=_("“%(name)s”从今天起不再生效，步行时间重新计算。") % {"name": _format_correction_name(row)},
+        success=_("已删除。"),
+    )
+    return serve_action(
+        request, ActionSubject(title=_("路网标注"), url=reverse("nearby:marks"), parent=build_overview_link()), action
+    )

@@ -1,0 +1,117 @@
+"""Choosing a point on a map without JavaScript: the map is an image button of the form.
+
+The points are also held in a form field, so that they can be typed, as degrees or as a door number,
+and survive an error in another field.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from urllib.parse import urlencode
+
+import numpy as np
+from django.urls import reverse
+from django.utils.translation import gettext as _
+
+from mulin.apps.nearby import map_svg
+from mulin.apps.nearby.rules.map_layout import SIZE, Frame
+from mulin.apps.nearby.rules.points import Point, format_map_points, parse_map_points
+from mulin.core.places.models import Place
+from mulin.core.places.queries import geocode_address
+from mulin.core.places.walking_network import WalkingMap
+from mulin.core.refusals import require
+
+IMAGE_WIDTHS = (280, 560)  # pixels of the picture on a phone and on a desk: the browser sends pixels
+MIN_HALF_WIDTH, MAX_HALF_WIDTH, DEFAULT_HALF_WIDTH = 60, 3000, 250  # metres from the middle to the edge
+DEGREES = re.compile(r"\d\.\d|\d{3}\s*[,，]")  # 3 12 is a door, though it could be read as degrees
+
+
+@dataclass
+class MapPicker:
+    """The state of a form's clickable map: visible area and clicked points; `many` allows a whole path."""
+
+    ground: WalkingMap
+    middle: Point
+    half: int
+    points: list[Point]
+    many: bool = False
+
+    @property
+    def picture(self) -> str:
+        """Return the URL of the map image."""
+        view = {"at": self.at, "half": self.half, "points": self.text}
+        return f"{reverse('nearby:map')}?{urlencode(view)}"
+
+    @property
+    def text(self) -> str:
+        """Return the clicked points as the text of the form field."""
+        return format_map_points(self.points)
+
+    @property
+    def at(self) -> str:
+        """Return the map's centre as the text of the form field."""
+        return format_map_points([self.middle])
+
+    @property
+    def frame(self) -> Frame:
+        """Return the visible area of the map."""
+        return Frame(*map_svg.project_to_metres(self.ground, *self.middle), self.half)
+
+    def resolve_typed_doors(self, text: str, within: str) -> bool:
+        """Set the points from text that includes door numbers, centring on the last; return whether it did."""
+        parts = [part for part in re.split(r"[;；\n]", text) if part.strip()]
+        if all(map(DEGREES.search, parts)):
+            return False
+        points = []
+        for part in parts:
+            degrees = parse_map_points(part) if DEGREES.search(part) else None
+            points += degrees or [geocode_address(within, part)]
+        require(self.many or len(points) == 1, _("这里只写一处。"))
+        self.points, self.middle = points, points[-1]
+        return True
+
+    def apply_map_input(self, data: Mapping[str, str]) -> bool:
+        """Apply a click, zoom or undo on the map; return whether the form was sent by one of these."""
+        if data.get("zoom") in {"in", "out"}:
+            self.half = max(
+                MIN_HALF_WIDTH, min(MAX_HALF_WIDTH, self.half // 2 if data["zoom"] == "in" else self.half * 2)
+            )
+            return True
+        if data.get("zoom") == "same":
+            return True
+        if data.get("undo"):
+            self.points = self.points[:-1]
+            return True
+        for wide in IMAGE_WIDTHS:
+            sent = [data.get(f"spot{wide}.{axis}", "") for axis in "xy"]
+            if sent == ["0", "0"]:  # Enter on the map: the browser sends its corner, which nobody meant
+                return True
+            if all(map(str.isdigit, sent)):
+                x, y = (min(int(pixels), wide) * SIZE // wide for pixels in sent)
+                pressed = map_svg.unproject_from_metres(self.ground, self.frame.to_local_metres((x, y)))
+                self.points = [*self.points, pressed] if self.many else [pressed]
+                return True
+        return False
+
+
+def compute_map_centre(ground: WalkingMap, place: Place | None) -> Point:
+    """Return a place's own point, else the median of its placed buildings, else the network's origin."""
+    if place and place.lon_e7 is not None and place.lat_e7 is not None:
+        return place.lon_e7, place.lat_e7
+    inside = [at for path, at in ground.number.items() if place and path.startswith(place.path)]
+    if inside:
+        return int(np.median(ground.doors.lon7[inside])), int(np.median(ground.doors.lat7[inside]))
+    return int(ground.net.origin[0]), int(ground.net.origin[1])
+
+
+def build_map_picker(
+    ground: WalkingMap, data: Mapping[str, str], *, start: Point, points: list[Point], many: bool = False
+) -> MapPicker:
+    """Build the map picker from submitted form data, or in its initial state."""
+    middle = parse_map_points(data.get("at", "")) or [start]
+    half = data.get("half", "")
+    wide = int(half) if half.isdecimal() and MIN_HALF_WIDTH <= int(half) <= MAX_HALF_WIDTH else DEFAULT_HALF_WIDTH
+    typed = parse_map_points(data["points"]) if "points" in data else points
+    return MapPicker(ground, middle[0], wide, typed or [], many)

@@ -1,0 +1,82 @@
+"""Queries for residents' most common questions: canteen hours and the papers an errand needs."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from datetime import datetime
+
+from django.db.models import QuerySet
+from django.utils import timezone
+
+from mulin.apps.nearby.models import Errand
+from mulin.apps.nearby.queries.walking_times import is_facility_open, is_public_holiday
+from mulin.core import gate
+from mulin.core.gate import ANONYMOUS
+from mulin.core.places.models import Facility
+from mulin.core.places.opening_hours import describe_opening_hours
+from mulin.core.places.opening_hours_parser import parse_opening_hours
+from mulin.core.places.queries import get_community_title
+from mulin.core.places.walking_network import build_in_force_filter
+from mulin.core.records.days import to_local_date
+
+CANTEEN = "canteen"
+
+
+@dataclass(frozen=True)
+class FacilityHours:
+    """A facility with its opening hours in words; `open` is None where the hours are unknown."""
+
+    facility: Facility
+    community: str
+    hours: str
+    open: bool | None
+    hers: bool
+
+
+@dataclass(frozen=True)
+class ErrandPapers:
+    """An errand, and the counters that ask for exactly these papers."""
+
+    title: str
+    to_bring: tuple[str, ...]
+    counters: list[FacilityHours] = field(default_factory=list)
+
+
+def list_current_facilities(now: datetime) -> QuerySet[Facility]:
+    """Return the publicly visible facilities that exist today."""
+    return gate.filter_visible(Facility.objects.filter(build_in_force_filter(to_local_date(now))), ANONYMOUS, "list")
+
+
+def list_facility_hours(rows: list[Facility], home: str, now: datetime) -> list[FacilityHours]:
+    """Return facilities with their hours, those of the resident's own community first."""
+    local = timezone.localtime(now)
+    free = is_public_holiday(local)
+    found = [
+        FacilityHours(
+            facility=row,
+            community=get_community_title(row.place_path),
+            hours=describe_opening_hours(parse_opening_hours(row.hours)),
+            open=is_facility_open(row, local, holiday=free),
+            hers=bool(home) and row.place_path.startswith(home),
+        )
+        for row in rows
+    ]
+    return sorted(found, key=lambda one: (not one.hers, one.facility.place_path, one.facility.pk))
+
+
+def list_canteens(home: str, now: datetime) -> list[FacilityHours]:
+    """Return all canteens with their hours; `home` is the path of the community to list first, or empty."""
+    return list_facility_hours(list(list_current_facilities(now).filter(need=CANTEEN)), home, now)
+
+
+def list_errand_papers(home: str, now: datetime) -> list[ErrandPapers]:
+    """Return each errand with its papers, once for every distinct list of papers that counters ask for."""
+    errands: dict[Facility, list[Errand]] = {}
+    for row in Errand.objects.filter(facility__in=list_current_facilities(now)).select_related("facility"):
+        errands.setdefault(row.facility, []).append(row)
+    found: dict[tuple[str, tuple[str, ...]], ErrandPapers] = {}
+    for counter in list_facility_hours(list(errands), home, now):
+        for row in errands[counter.facility]:
+            asked = (row.title, tuple(row.to_bring))
+            found.setdefault(asked, ErrandPapers(*asked)).counters.append(counter)
+    return list(found.values())

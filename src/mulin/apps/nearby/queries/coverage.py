@@ -1,0 +1,97 @@
+"""Walking coverage by community and age, at several paces, now and a year ago."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date, datetime, timedelta
+
+import numpy as np
+from django.db.models import F, Min, Q, QuerySet
+from numpy.typing import NDArray
+
+from mulin.apps.nearby.queries import walking_times
+from mulin.apps.nearby.queries.walking_times import WalkingTimes
+from mulin.apps.nearby.rules.paces import OLD, WALK_LIMIT_SECONDS
+from mulin.core.places.models import Facility
+from mulin.core.places.walking_network import load_walking_map
+
+LISTED_AS_CLOSED = Q(ends_on__isnull=False, ends_on=F("starts_on")) & ~Q(key="")  # nobody knows since when
+QUARTER = timedelta(days=91)
+Ints = NDArray[np.int64]
+
+
+@dataclass(frozen=True)
+class Coverage:
+    """The needs within a ten-minute walk summed over people, as two integers to avoid rounding."""
+
+    needs: int
+    people: int
+
+    @property
+    def tenths(self) -> int:
+        """Return the average number of reachable needs per person, in tenths."""
+        return 10 * self.needs // self.people if self.people else 0
+
+    @property
+    def text(self) -> str:
+        """Return the average as text such as 5.4, or a dash where nobody lives."""
+        return f"{self.tenths // 10}.{self.tenths % 10}" if self.people else "—"
+
+
+def count_reachable_needs(known: WalkingTimes) -> Ints:
+    """Count, for each building, the counted needs within a ten-minute walk."""
+    counted = [column for column, need in enumerate(known.ground.needs) if need.counts]
+    seconds = known.doors[0][:, counted]
+    found: Ints = ((seconds >= 0) & (seconds <= WALK_LIMIT_SECONDS)).sum(axis=1)
+    return found
+
+
+def compute_coverage(served: Ints, people: Ints, which: NDArray[np.bool_] | None = None) -> Coverage:
+    """Compute the walking coverage of the selected buildings, or of all."""
+    counted = people if which is None else people * which
+    return Coverage(int(served @ counted), int(counted.sum()))
+
+
+def compute_community_coverage(
+    known: WalkingTimes, served: Ints, people: Ints, paths: Sequence[str]
+) -> dict[str, Coverage]:
+    """Compute the walking coverage of each community."""
+    home = np.array([path[: path.index("/", path.index("/") + 1) + 1] for path in known.ground.buildings], str)
+    return {path: compute_coverage(served, people, home == path) for path in paths}
+
+
+@dataclass(frozen=True)
+class CoverageSnapshot:
+    """The walking coverage on one day, for today's residents, so that it reflects only map changes."""
+
+    day: date
+    all: Coverage
+    communities: dict[str, Coverage]
+
+
+def compute_quarterly_coverage(
+    today: WalkingTimes, people: Ints, paths: Sequence[str], now: datetime
+) -> list[CoverageSnapshot]:
+    """Compute coverage at an older pace for each quarter of the past year, blank before the first facility."""
+    found, first = [], Facility.objects.aggregate(day=Min("starts_on"))["day"]
+    for quarters in range(4, -1, -1):
+        day = today.ground.day - quarters * QUARTER
+        then = load_walking_map(now, day=day) if quarters else today.ground
+        if then is None:
+            continue
+        known = walking_times.compute_walking_times(then, OLD)
+        served = count_reachable_needs(known)
+        counted = people * 0 if quarters and (first is None or day < first) else people
+        found.append(
+            CoverageSnapshot(
+                day, compute_coverage(served, counted), compute_community_coverage(known, served, counted, paths)
+            )
+        )
+    return found
+
+
+def list_facility_changes(since: date, until: date) -> QuerySet[Facility]:
+    """Return the facilities added or closed between two days, newest first; imports do not count."""
+    came, went = Q(starts_on__gt=since, starts_on__lte=until, key=""), Q(ends_on__gt=since, ends_on__lt=until)
+    return Facility.objects.filter(came | went).exclude(LISTED_AS_CLOSED).order_by("-starts_on", "-pk")

@@ -1,0 +1,35 @@
+"""A community's facilities listed by need, for pages that have no walking times."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import datetime
+from typing import NamedTuple
+
+from mulin.apps.nearby.queries.canteens_and_errands import FacilityHours, list_current_facilities, list_facility_hours
+from mulin.core.places.models import Facility, Need
+from mulin.core.places.queries import get_community_path
+from mulin.core.places.walking_network import build_in_force_filter
+from mulin.core.records.days import to_local_date
+
+
+class NeedFacilities(NamedTuple):
+    """A need and the facilities that meet it."""
+
+    need: Need
+    openings: list[FacilityHours]
+
+
+def group_facilities_by_need(needs: Iterable[Need], rows: Iterable[Facility], now: datetime) -> list[NeedFacilities]:
+    """Group facilities and their hours by need, in the order of the needs, omitting unmet needs."""
+    openings = list_facility_hours(list(rows), "", now)
+    offers = (NeedFacilities(need, [one for one in openings if one.facility.need == need.code]) for need in needs)
+    return [offer for offer in offers if offer.openings]
+
+
+def list_community_facilities(path: str, now: datetime) -> list[NeedFacilities]:
+    """Return all facilities of the community that contains a place, grouped by need."""
+    needs = Need.objects.filter(build_in_force_filter(to_local_date(now))).order_by("order", "pk")
+    return group_facilities_by_need(
+        needs, list_current_facilities(now).filter(place_path__startswith=get_community_path(path)), now
+    )

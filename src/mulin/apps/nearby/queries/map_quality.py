@@ -1,0 +1,61 @@
+"""Gaps and contradictions in the map data, as a list to work through."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import date, timedelta
+
+from django.db.models import Q, QuerySet
+
+from mulin.core.gate import Viewer
+from mulin.core.places.models import Facility, Kind, Place
+from mulin.core.places.walking_network import WalkingMap, build_in_force_filter
+
+RECHECK_AFTER = timedelta(days=365)
+
+
+@dataclass(frozen=True)
+class MapFault:
+    """A problem in the map data; `path` (a building) or `facility` says where to fix it."""
+
+    what: str
+    path: str = ""
+    facility: Facility | None = None
+
+
+def list_unplaced_buildings(viewer: Viewer) -> QuerySet[Place]:
+    """Return the viewer's buildings that have no coordinates."""
+    return Place.objects.filter(
+        viewer.build_scope_filter("map.edit", "path"), kind=Kind.BUILDING, lat_e7=None
+    ).order_by("path")
+
+
+def list_disconnected_places(ground: WalkingMap, viewer: Viewer) -> list[MapFault]:
+    """Return the buildings and facilities that no mapped path leads to, with the engine's reason."""
+    houses = [MapFault(why, ground.buildings[number]) for number, why in ground.doors.report()]
+    places = [(ground.facilities[number], why) for number, why in ground.places.report()]
+    found = [fault for fault in houses if viewer.can("map.edit", fault.path)]
+    return found + [MapFault(why, facility=row) for row, why in places if viewer.can("map.edit", row.place_path)]
+
+
+def list_unapplied_corrections(ground: WalkingMap, viewer: Viewer) -> list[MapFault]:
+    """Return the map corrections that had no effect because they lie too far from any path."""
+    told = zip(ground.edits, ground.net.outcomes, strict=True)
+    return [
+        MapFault(outcome.sentence, row.place_path)
+        for row, outcome in told
+        if not outcome.applied and viewer.can("map.edit", row.place_path)
+    ]
+
+
+def list_unplaced_facilities(viewer: Viewer, today: date) -> QuerySet[Facility]:
+    """Return the viewer's current facilities that have no coordinates."""
+    rows = Facility.objects.filter(build_in_force_filter(today), viewer.build_scope_filter("map.edit"), lat_e7=None)
+    return rows.order_by("place_path", "need", "pk")
+
+
+def list_facilities_to_check(viewer: Viewer, today: date) -> QuerySet[Facility]:
+    """Return the facilities with unknown hours or step-free access, or not checked for a year."""
+    old = Q(checked_on=None) | Q(checked_on__lt=today - RECHECK_AFTER)
+    rows = Facility.objects.filter(build_in_force_filter(today)).filter(viewer.build_scope_filter("map.edit"))
+    return rows.filter(Q(hours="") | Q(step_free="") | old).order_by("place_path", "need", "pk")

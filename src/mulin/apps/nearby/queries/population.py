@@ -1,0 +1,43 @@
+"""Anonymous counts of each building's residents by age group, cached for ten minutes."""
+
+from __future__ import annotations
+
+from datetime import date, datetime
+
+import numpy as np
+from django.core.cache import cache
+from django.db.models import Count, F
+from numpy.typing import NDArray
+
+from mulin.apps.nearby.rules.ages import UNKNOWN_AGE_GROUP, get_age_group
+from mulin.core.people.ages import build_age_column
+from mulin.core.people.queries import list_current_residents
+from mulin.core.places.models import Kind
+from mulin.core.places.walking_network import WalkingMap
+from mulin.core.records.days import to_local_date
+
+CACHE_KEY, CACHE_SECONDS = "mulin.people-by-building", 600
+
+
+def _query_resident_counts(today: date) -> dict[str, list[int]]:
+    found: dict[str, list[int]] = {}
+    for column, rows in (
+        ("place__parent__path", list_current_residents().filter(place__kind=Kind.DOOR)),
+        ("place_path", list_current_residents().filter(place__kind=Kind.BUILDING)),
+    ):
+        counts = rows.values(home=F(column), age=build_age_column(today)).annotate(n=Count("pk")).order_by()
+        for home, age, n in counts.values_list("home", "age", "n"):
+            found.setdefault(home, [0] * (UNKNOWN_AGE_GROUP + 1))[
+                get_age_group(None if age is None else max(0, age))
+            ] += n
+    return found
+
+
+def count_residents_by_building(ground: WalkingMap, now: datetime) -> NDArray[np.int64]:
+    """Return resident counts as a (buildings, age groups) array, in the order of the map's buildings."""
+    known: dict[str, list[int]] | None = cache.get(CACHE_KEY)
+    if known is None:
+        known = _query_resident_counts(to_local_date(now))
+        cache.set(CACHE_KEY, known, CACHE_SECONDS)
+    nobody = [0] * (UNKNOWN_AGE_GROUP + 1)
+    return np.array([known.get(path, nobody) for path in ground.buildings], np.int64).reshape(-1, UNKNOWN_AGE_GROUP + 1)

@@ -1,0 +1,136 @@
+"""Planning a centre's rooms: `engines.reach` finds who can walk there, `engines.siting` the best rooms."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+import numpy as np
+from django.utils.translation import gettext as _
+from numpy.typing import NDArray
+
+from mulin import canon
+from mulin.apps.nearby.queries import siting_proof, walking_times
+from mulin.apps.nearby.queries.siting import UNREACHABLE_SECONDS, compute_walking_seconds, summarize_walking_times
+from mulin.apps.nearby.rules.room_plans import FIRST, ROOMS, SLOTS, USABLE_AREA_PERCENT, RoomPlanQuestion
+from mulin.core.places.walking_network import WalkingMap
+from mulin.core.refusals import Refusal, require
+from mulin.engines import reach, siting
+
+Ints = NDArray[np.int64]
+SITE, CATCHMENT_SECONDS, SOLVER_TIME_LIMIT = "centre", 15 * 60, 20.0
+
+
+def _build_engine_rooms(asked: RoomPlanQuestion) -> list[siting.Room]:
+    """Convert the wanted rooms to the engine's format; a most wanted room must open at least once."""
+    kinds = [(code, wish, ROOMS[code]) for code, wish in asked.wishes if wish and code in ROOMS]
+    return [
+        siting.Room(
+            code,
+            str(kind.name),
+            kind.share,
+            kind.least_m2,
+            kind.most_m2,
+            kind.dm2_per_person,
+            sessions=int(wish == FIRST),
+            priority=wish,
+        )
+        for code, wish, kind in kinds
+    ]
+
+
+def _estimate_room_demand(rooms: list[siting.Room], people: Ints) -> list[siting.Wish]:
+    """Estimate how many people in walking distance want each room in each time slot, omitting zeros."""
+    found = []
+    for room in rooms:
+        kind = ROOMS[room.code]
+        comers = int(people @ np.array(kind.ages, np.int64))
+        found += [
+            siting.Wish("", room.code, str(slot), comers * kind.when[slot] // 100_000) for slot in range(len(SLOTS))
+        ]
+    return [wish for wish in found if wish.people]
+
+
+def compute_room_plan(
+    ground: WalkingMap, people: Ints, place_path: str, asked: RoomPlanQuestion
+) -> tuple[dict[str, Any], bytes]:
+    """Plan the rooms for a place's residents within a 15-minute walk; return the result and its proof."""
+    there = reach.snap(ground.net, np.array(asked.at[:1], np.int64), np.array(asked.at[1:], np.int64))
+    require(there.edge[0] >= 0 and not there.island[0], _("这里没有路走得到，请点在路边。"))
+    seconds = compute_walking_seconds(
+        ground, walking_times.compute_walking_times(ground, asked.pace).reach.cost, there
+    )[:, 0]
+    mine = np.array([path.startswith(place_path) for path in ground.buildings], bool)
+    near = mine & (seconds <= CATCHMENT_SECONDS)
+    comers: Ints = people[near].sum(axis=0)
+    registered = int(people[mine].sum())
+    # Where not everybody is registered, scale the counts up to the population that was entered.
+    if asked.people:
+        comers = comers * asked.people // max(registered, 1)
+    rooms = _build_engine_rooms(asked)
+    wishes = _estimate_room_demand(rooms, comers)
+    require(bool(wishes), _("一刻钟里走得到的人太少，算不出要哪些房间。"))
+    sites = {SITE: asked.area_m2 * USABLE_AREA_PERCENT // 100}
+    try:
+        plan = siting.programme(sites, rooms, wishes, time_s=SOLVER_TIME_LIMIT)
+    except siting.Impossible as error:
+        raise Refusal(_("最想要的房间放不下。请把面积写大些，或者少选几样最想要的。")) from error
+    all_ages = people.sum(axis=1) * mine
+    answer = {
+        "value": plan.unmet,
+        "bound": plan.lower_bound,
+        "proven": plan.proven,
+        "usable": sites[SITE],
+        "comers": int(comers.sum()),
+        "registered": registered,
+        "after": summarize_walking_times(seconds[all_ages > 0].clip(max=UNREACHABLE_SECONDS), all_ages[all_ages > 0]),
+        "area": {share: area for (_site, share), area in plan.area.items()},
+        "open": [
+            [code, int(slot), area, _count_people_served(plan, wishes, code, slot)]
+            for (_s, code, slot), area in plan.offered.items()
+        ],
+        "wanted": [[wish.room, int(wish.slot), wish.people] for wish in wishes],
+    }
+    return answer, _pack_room_plan(sites, rooms, wishes, plan)
+
+
+def _count_people_served(plan: siting.Programme, wishes: list[siting.Wish], code: str, slot: str) -> int:
+    return sum(
+        count
+        for (number, _site), count in plan.served.items()
+        if (wishes[number].room, wishes[number].slot) == (code, slot)
+    )
+
+
+def _pack_room_plan(
+    sites: dict[str, int], rooms: list[siting.Room], wishes: list[siting.Wish], plan: siting.Programme
+) -> bytes:
+    """Serialise a room plan with everything needed to check it again."""
+    told = {
+        "sites": sites,
+        "rooms": [list(vars(room).values()) for room in rooms],
+        "wishes": [list(vars(wish).values()) for wish in wishes],
+        "area": [[*key, area] for key, area in plan.area.items()],
+        "offered": [[*key, area] for key, area in plan.offered.items()],
+        "served": [[*key, people] for key, people in plan.served.items()],
+        "figures": [plan.unmet, plan.lower_bound, plan.proven],
+    }
+    return canon.to_canonical_json(told).encode()
+
+
+def is_room_plan_valid(data: bytes, told: str) -> bool:
+    """Return whether a room plan has the register's code and is feasible; optimality rests on HiGHS."""
+    if siting_proof.compute_proof_code(data) != told:
+        return False
+    found = json.loads(data)
+    plan = siting.Programme(
+        sites=tuple(found["sites"]),
+        area={(site, share): area for site, share, area in found["area"]},
+        offered={(site, code, slot): area for site, code, slot, area in found["offered"]},
+        served={(number, site): people for number, site, people in found["served"]},
+        unmet=found["figures"][0],
+        lower_bound=found["figures"][1],
+        proven=found["figures"][2],
+    )
+    rooms, wishes = [siting.Room(*row) for row in found["rooms"]], [siting.Wish(*row) for row in found["wishes"]]
+    return siting.check_programme(found["sites"], rooms, wishes, plan) == []

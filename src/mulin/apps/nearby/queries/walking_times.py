@@ -1,0 +1,159 @@
+"""Walking times from buildings to facilities, computed by `engines.reach` on the map of `core.places`."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
+from datetime import datetime
+from functools import cached_property
+
+import numpy as np
+from django.utils import timezone
+from numpy.typing import NDArray
+
+from mulin.apps.nearby.rules.paces import SEARCH_LIMIT_SECONDS, WALK_LIMIT_SECONDS, round_up_minutes
+from mulin.core.places.models import Facility, Need, StepFree
+from mulin.core.places.opening_hours import minute_of_week
+from mulin.core.places.opening_hours_parser import parse_opening_hours
+from mulin.core.places.walking_network import WalkingMap
+from mulin.core.records.calendar import get_cached_calendar
+from mulin.core.records.workdays import SATURDAY
+from mulin.engines import reach
+from mulin.engines.reach.nearest import round_up_to_seconds
+
+
+@dataclass(frozen=True)
+class WalkingTimes:
+    """The nearest facility of every need from everywhere at one pace; `numbers` indexes them by need."""
+
+    ground: WalkingMap
+    reach: reach.Reach
+    numbers: Mapping[str, tuple[int, ...]]
+
+    @cached_property
+    def doors(self) -> tuple[NDArray[np.int32], NDArray[np.int32]]:
+        """Return the seconds and the nearest facility's index as (buildings, needs) arrays; -1 if unreachable."""
+        time, which = self.reach.at(self.ground.doors)
+        return round_up_to_seconds(time), which
+
+    def facility(self, need: str, which: int) -> Facility:
+        """Return the facility of a need with the given index."""
+        return self.ground.facilities[self.numbers[need][which]]
+
+
+@dataclass(frozen=True)
+class NearestFacility:
+    """The nearest facility of one need, with the walking time to it.
+
+    `seconds` is -1 beyond `SEARCH_LIMIT_SECONDS`; `at` is the facility's index. `unplaced` is set where none lies within
+    ten minutes, but the community has one without coordinates that might.
+    """
+
+    number: int  # of the line on the page and the mark on the map
+    need: Need
+    seconds: int
+    at: int
+    facility: Facility | None
+    unplaced: Facility | None = None
+
+    @property
+    def minutes(self) -> int:
+        """Return the walking time in whole minutes."""
+        return round_up_minutes(self.seconds)
+
+    @property
+    def within(self) -> bool:
+        """Return whether the facility is within a ten-minute walk."""
+        return 0 <= self.seconds <= WALK_LIMIT_SECONDS
+
+
+@dataclass(frozen=True)
+class FacilityRoute:
+    """The route from a building to the nearest facility of a need, or the obstacle that prevents one."""
+
+    need: Need
+    route: reach.Route
+    facility: Facility | None
+
+    @property
+    def minutes(self) -> int:
+        """Return the walking time in whole minutes."""
+        return round_up_minutes(self.route.seconds)
+
+
+def is_facility_open(facility: Facility, local: datetime, *, holiday: bool) -> bool | None:
+    """Return whether a facility is open at a local time, or None if its hours are unknown."""
+    hours = parse_opening_hours(facility.hours)
+    return None if hours is None else hours.is_open_at(local, holiday=holiday)
+
+
+def is_public_holiday(local: datetime) -> bool:
+    """Return whether a day is a public holiday: a weekday on which offices are closed."""
+    return local.weekday() < SATURDAY and not get_cached_calendar().is_working_day(local.date())
+
+
+def compute_walking_times(ground: WalkingMap, pace: str, *, at: datetime | None = None) -> WalkingTimes:
+    """Compute walking times at one pace; with `at`, use only facilities and gates open at that time.
+
+    Results are cached by the set of open facilities and gates, so a whole afternoon is computed once.
+    """
+    walker = reach.walkers()[pace]
+    numbers = list(range(len(ground.facilities)))
+    # Only facilities known to have steps are excluded; those with unknown access still count.
+    if walker.wheels:
+        numbers = [number for number in numbers if ground.facilities[number].step_free != StepFree.NO]
+    minute = None
+    shut: tuple[int, ...] = ()
+    if at is not None:
+        local = timezone.localtime(at)
+        minute, free = minute_of_week(local), is_public_holiday(local)
+        numbers = [number for number in numbers if is_facility_open(ground.facilities[number], local, holiday=free)]
+        gates = reach.gates(ground.net).items()
+        shut = tuple(node for node, hours in gates if hours and not any(a <= minute < b for a, b in hours))
+    return ground.memoize(
+        ("circle", pace, tuple(numbers), shut),
+        lambda: _search_nearest_facilities(ground, walker, tuple(numbers), minute),
+    )
+
+
+def _search_nearest_facilities(
+    ground: WalkingMap, walker: reach.Walker, open_: tuple[int, ...], minute: int | None
+) -> WalkingTimes:
+    numbers: dict[str, list[int]] = {need.code: [] for need in ground.needs}
+    for number in open_:
+        if (code := ground.facilities[number].need) in numbers:
+            numbers[code].append(number)
+    cost = reach.costs(ground.net, walker, minute)
+    places = {code: ground.places.take(np.array(those, np.int64)) for code, those in numbers.items()}
+    found = reach.nearest(cost, places, SEARCH_LIMIT_SECONDS)
+    return WalkingTimes(ground, found, {code: tuple(those) for code, those in numbers.items()})
+
+
+def list_nearest_facilities(known: WalkingTimes, building: int) -> list[NearestFacility]:
+    """Return the nearest facility of every need from one building, in the order of the needs."""
+    seconds, which = known.doors
+    unplaced = known.ground.list_unmapped_facilities(known.ground.buildings[building])
+    found = []
+    for column, need in enumerate(known.ground.needs):
+        item = int(which[building, column])
+        at = known.numbers[need.code][item] if item >= 0 else -1
+        facility = known.ground.facilities[at] if item >= 0 else None
+        near = NearestFacility(column + 1, need, int(seconds[building, column]), at, facility)
+        rival = None if near.within else next((row for row in unplaced if row.need == need.code), None)
+        found.append(replace(near, unplaced=rival))
+    return found
+
+
+def find_route_to_need(known: WalkingTimes, building: int, need: str) -> FacilityRoute | None:
+    """Return the route from a building to the nearest facility of a need; None for an unknown need."""
+    wanted = next((one for one in known.ground.needs if one.code == need), None)
+    if wanted is None:
+        return None
+    route = reach.explain(known.reach, known.ground.doors.take([building]), need, name=wanted.title)
+    return FacilityRoute(wanted, route, known.facility(need, route.facility) if route.facility >= 0 else None)
+
+
+def compute_ten_minute_area(known: WalkingTimes, building: int) -> reach.Area | None:
+    """Compute the area within a ten-minute walk of a building; None if it is not on the network."""
+    door = known.ground.doors.take([building])
+    return reach.isochrone(known.reach.cost, door, [WALK_LIMIT_SECONDS])[0] if door.edge[0] >= 0 else None

@@ -1,0 +1,37 @@
+"""Wishes for a centre's rooms, from what residents ticked in a survey or a meeting."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from django.utils.translation import override
+
+from mulin.apps.nearby.rules.room_plans import FIRST, LEFT_OUT, ROOMS, WANTED
+from mulin.core.places.normalization import build_name_key
+from mulin.core.publications.priorities import BudgetOptionRow
+from mulin.engines.budget import State
+
+
+def _map_room_names_to_codes() -> dict[str, str]:
+    found: dict[str, str] = {}
+    for language in ("zh-hans", "en"):
+        with override(language):
+            found |= {build_name_key(str(kind.name)): code for code, kind in ROOMS.items()}
+    return found
+
+
+def derive_room_wishes(rows: Iterable[BudgetOptionRow]) -> tuple[dict[str, int], list[str]]:
+    """Return each room's priority from the rows of a vote or survey, and the options that are no room.
+
+    A chosen option is most wanted, a ticked one is wanted, and one that nobody ticked is left out.
+    """
+    codes = _map_room_names_to_codes()
+    wishes: dict[str, int] = {}
+    unknown = []
+    for row in rows:
+        if code := codes.get(build_name_key(row.name)):
+            wish = FIRST if row.state == State.CHOSEN else LEFT_OUT if row.ticks == 0 else WANTED
+            wishes[code] = max(wish, wishes.get(code, wish))
+        else:
+            unknown.append(row.name)
+    return wishes, unknown

@@ -1,0 +1,21 @@
+"""The public page of canteen hours and errand papers (食堂几点开, 办事带什么), which needs no address."""
+
+from __future__ import annotations
+
+from django.http import HttpResponse
+from django.shortcuts import render
+from django.utils import timezone
+
+from mulin.apps.nearby.queries import canteens_and_errands as queries
+from mulin.core.places.queries import list_cached_communities
+from mulin.core.web.pages import Request, declare_page_access
+
+
+@declare_page_access(everybody=True)
+def show_errands_or_canteens(request: Request) -> HttpResponse:
+    """Show errands with their papers, or canteens with their hours, the resident's own community first."""
+    now, code = timezone.now(), request.GET.get("community")
+    home = next((one.path for one in list_cached_communities() if one.code == code), request.viewer.home)
+    if request.GET.get("need") == queries.CANTEEN:
+        return render(request, "nearby/canteens.html", {"canteens": queries.list_canteens(home, now)})
+    return render(request, "nearby/papers.html", {"errands": queries.list_errand_papers(home, now)})

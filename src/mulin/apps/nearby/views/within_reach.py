@@ -1,0 +1,229 @@
+"""Public pages on what is within walking distance of a resident's home (走路能到什么), in words and on a map."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any, NamedTuple
+from uuid import UUID
+
+from django.core.paginator import Paginator
+from django.http import Http404, HttpResponse
+from django.shortcuts import get_object_or_404, redirect, render
+from django.utils import timezone
+from django.utils.safestring import SafeString
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.nearby import map_svg, paper
+from mulin.apps.nearby.forms.residents import AddressForm
+from mulin.apps.nearby.models import Study
+from mulin.apps.nearby.queries import home_services, walking_times
+from mulin.apps.nearby.queries.facilities_by_need import group_facilities_by_need, list_community_facilities
+from mulin.apps.nearby.queries.study import attach_study_titles
+from mulin.apps.nearby.queries.walking_times import NearestFacility, WalkingTimes
+from mulin.apps.nearby.rules.directions import describe_route_steps
+from mulin.apps.nearby.rules.paces import OLD, PACES
+from mulin.core.exports.disclosure import NOBODY, render_printout
+from mulin.core.people.models import Person
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.queries import format_full_address, list_communities, list_path_prefixes, resolve_address
+from mulin.core.places.walking_network import WalkingMap, has_walking_network, load_walking_map
+from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import refusal_as_form_error
+
+HOUSES_PER_PAGE, MAX_STUDIES = 60, 5
+NO_MAP = gettext_lazy("街道还没有放上地图，走多久还不知道。街道办可以补上。")
+
+
+class WalkOptions(NamedTuple):
+    """The query options of a page: the walking pace, and whether to show only what is open now."""
+
+    pace: str
+    open: bool
+
+    @property
+    def query(self) -> str:
+        """Return the options as a query string for links to other pages."""
+        return f"?pace={self.pace}{'&open=1' if self.open else ''}"
+
+
+def parse_walk_options(request: Request) -> WalkOptions:
+    """Read the pace and the open-now flag from the query string; the default is an older person's pace."""
+    pace = request.GET.get("pace", "")
+    return WalkOptions(pace if pace in PACES else OLD, request.GET.get("open") == "1")
+
+
+@declare_page_access(everybody=True)
+def choose_home_building(request: Request) -> HttpResponse:
+    """Let a resident find their building by its number or in a community's list."""
+    known = has_walking_network()
+    form = AddressForm(request.GET if "community" in request.GET else None, communities=list_communities())
+    if not known:
+        form.fields["door"].help_text = _("比如 3幢")
+    form.initial["community"] = request.viewer.home.strip("/").rpartition("/")[2]
+    houses, listed = None, dict[str, object]()
+    if form.is_valid():
+        home, door = form.cleaned_data["community"], form.cleaned_data["door"]
+        if door:
+            with refusal_as_form_error(form, "door"):
+                return redirect("nearby:building", resolve_address(home.path, door)[0].uuid)
+        rows = Place.objects.filter(kind=Kind.BUILDING, path__startswith=home.path, lat_e7__isnull=False)
+        houses = Paginator(rows.select_related("parent").order_by("parent__path", "pk"), HOUSES_PER_PAGE).get_page(
+            request.GET.get("page")
+        )
+        if not (known and houses):
+            now = timezone.now()
+            houses, listed = None, {"home": home, "offers": list_community_facilities(home.path, now), "why": NO_MAP}
+            listed["coming"] = home_services.list_home_services(home.path, to_local_date(now))
+    shown = Study.objects.filter(thread__public=True).select_related("thread", "place").defer("proof", "answer")
+    context = {
+        "form": form,
+        "houses": houses,
+        "known": known,
+        "studies": attach_study_titles(shown.order_by("-found_at")[:MAX_STUDIES]),
+    }
+    return render(
+        request, "nearby/where.html", {**context, **listed, "hers": _find_viewer_building(request) if known else None}
+    )
+
+
+def _find_viewer_building(request: Request) -> Place | None:
+    """Return the signed-in resident's building, if it is on the map."""
+    if not request.viewer.person:
+        return None
+    door = Person.objects.filter(uuid=request.viewer.person).values_list("place_path", flat=True).first() or ""
+    return Place.objects.filter(kind=Kind.BUILDING, path__in=list_path_prefixes(door), lat_e7__isnull=False).first()
+
+
+def _get_building_and_map(uuid: UUID, now: datetime) -> tuple[Place, WalkingMap | None]:
+    """Return a building, and the map if walking times can be computed from that building."""
+    place, known = get_object_or_404(Place, uuid=uuid, kind=Kind.BUILDING), load_walking_map(now)
+    return place, known if known and known.is_connected(place.path) else None
+
+
+def _build_unmeasured_context(place: Place, now: datetime) -> dict[str, Any]:
+    """Build the page context for a building without walking times, including the reason."""
+    if not has_walking_network():
+        why = str(NO_MAP)
+    elif place.lat_e7 is None:
+        why = _("这幢楼还没有标到地图上，走多久还不知道。社区可以补上。")
+    else:
+        why = _("这幢楼附近的路还没有画进地图，算不出来。社区知道了会补上。")
+    return {
+        "place": place,
+        "address": format_full_address(place),
+        "why": why,
+        "offers": list_community_facilities(place.path, now),
+        "coming": list(home_services.list_home_services(place.path, to_local_date(now))),
+        "day": to_local_date(now),
+    }
+
+
+def _get_walking_times(known: WalkingMap, want: WalkOptions, now: datetime) -> WalkingTimes:
+    return walking_times.compute_walking_times(known, want.pace, at=now if want.open else None)
+
+
+def _draw_ten_minute_map(answer: WalkingTimes, number: int, found: list[NearestFacility]) -> SafeString:
+    places = [(one.number, one.at) for one in found if one.within]
+    label = _("从家里走十分钟能到的地方；号码和名单里的一样")
+    return map_svg.draw_building_surroundings(
+        answer.ground, number, places, walking_times.compute_ten_minute_area(answer, number), label=label
+    )
+
+
+@declare_page_access(everybody=True)
+def show_nearby_facilities(request: Request, uuid: UUID) -> HttpResponse:
+    """Show a building's walking time to each need, with a map."""
+    now, want = timezone.now(), parse_walk_options(request)
+    place, known = _get_building_and_map(uuid, now)
+    if known is None:
+        return render(request, "nearby/building_unmeasured.html", _build_unmeasured_context(place, now))
+    number = known.number[place.path]
+    answer = _get_walking_times(known, want, now)
+    found = walking_times.list_nearest_facilities(answer, number)
+    near = [one for one in found if one.within]
+    rivals = known.list_unmapped_facilities(place.path)
+    context = {
+        "place": place,
+        "address": format_full_address(place),
+        "want": want,
+        "paces": PACES.items(),
+        "near": near,
+        "far": [one for one in found if not one.within and one.need.counts and (one.facility or not one.unplaced)],
+        "counted": sum(one.need.counts for one in found),
+        "reached": sum(one.need.counts for one in near),
+        "offers": group_facilities_by_need(known.needs, rivals, now) if rivals else [],
+        "map": _draw_ten_minute_map(answer, number, near),
+        "coming": home_services.list_home_services(place.path, known.day),
+        "credit": known.credit,
+    }
+    return render(request, "nearby/building.html", context)
+
+
+@declare_page_access(everybody=True)
+def show_walking_route(request: Request, uuid: UUID, need: str) -> HttpResponse:
+    """Show directions from a building to the nearest facility of one need."""
+    now, want = timezone.now(), parse_walk_options(request)
+    place, known = _get_building_and_map(uuid, now)
+    if known is None:
+        return redirect("nearby:building", uuid)
+    number = known.number[place.path]
+    found = walking_times.find_route_to_need(_get_walking_times(known, want, now), number, need)
+    if found is None:
+        raise Http404
+    if not found.facility and any(row.need == need for row in known.list_unmapped_facilities(place.path)):
+        return redirect("nearby:building", uuid)
+    context = {
+        "place": place,
+        "address": format_full_address(place),
+        "want": want,
+        "way": found,
+        "steps": describe_route_steps(found.route.legs),
+        "map": map_svg.draw_walking_route(
+            known, number, found.route.points, label=_("从家里走过去的路；下面用话说了一遍")
+        )
+        if found.facility
+        else "",
+        "credit": known.credit,
+    }
+    return render(request, "nearby/way.html", context)
+
+
+@declare_page_access(everybody=True)
+def show_stairwell_sheet(request: Request, uuid: UUID) -> HttpResponse:
+    """Show a building's stairwell poster with its map, for printing from the browser."""
+    now = timezone.now()
+    place, known = _get_building_and_map(uuid, now)
+    if known is None:
+        told_of = _build_unmeasured_context(place, now)
+        return render_printout(request, "nearby/sheet_unmeasured.html", told_of, discloses=NOBODY)
+    number = known.number[place.path]
+    answer = walking_times.compute_walking_times(known, OLD)
+    found = [one for one in walking_times.list_nearest_facilities(answer, number) if one.need.counts]
+    context = {
+        "place": place,
+        "address": format_full_address(place),
+        "rows": found,
+        "coming": home_services.list_home_services(place.path, known.day)[:5],
+        "map": _draw_ten_minute_map(answer, number, found),
+        "credit": known.credit,
+        "day": known.day,
+    }
+    return render_printout(request, "nearby/sheet.html", context, discloses=NOBODY)
+
+
+@declare_page_access(everybody=True)
+def download_stairwell_pdf(request: Request, uuid: UUID) -> HttpResponse:
+    """Serve a building's stairwell poster as a PDF, in the largest print that fits."""
+    now = timezone.now()
+    place, known = _get_building_and_map(uuid, now)
+    services = list(home_services.list_home_services(place.path, to_local_date(now)))
+    if known is None:
+        return paper.render_facility_poster(
+            request, place, list_community_facilities(place.path, now), services, today=to_local_date(now)
+        )
+    found = walking_times.list_nearest_facilities(
+        walking_times.compute_walking_times(known, OLD), known.number[place.path]
+    )
+    return paper.render_stairwell_poster(request, place, found, services, today=known.day)

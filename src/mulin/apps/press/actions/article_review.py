@@ -1,0 +1,159 @@
+"""Reviewing and publishing an article: checked by somebody who did not write it, published now or on a day."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from uuid import UUID
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.press import search
+from mulin.apps.press.actions.articles import (
+    PUBLISH,
+    apply_article_transition,
+    lock_article,
+    mark_article_unreviewed,
+    require_referenced_photos,
+)
+from mulin.apps.press.models import Article, Kind, Praise, Review, State
+from mulin.apps.press.rules.blocks import list_text_lines
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.records.writing import RegisterWriter, write_to_register
+from mulin.core.refusals import Refusal, require
+
+
+def submit_article_for_review(*, uuid: UUID, by: Viewer, now: datetime) -> Article:
+    with write_to_register(by=by, now=now) as writer:
+        article = lock_article(uuid, by)
+        if not list_text_lines(article.parts):
+            raise Refusal(_("正文还空着。"))
+        require_referenced_photos(article)
+        if article.kind == Kind.PRAISE:
+            agreed = Praise.objects.filter(article=article).exclude(agreed_at=None)
+            require(agreed.exists(), _("被表扬的人还没有同意。请先问本人。"))
+        apply_article_transition(writer, article, "article_sent", {"revision": article.version})
+    return article
+
+
+def list_authors(article: Article) -> set[str]:
+    """Everybody who wrote in it, added a photo, or changed what is said of one."""
+    return {
+        *article.revisions.values_list("by", flat=True),
+        *article.photos.values_list("by", flat=True),
+        *article.unreviewed_by.split(),
+    }
+
+
+def _clear_pending_review(article: Article) -> None:
+    article.unreviewed_at, article.unreviewed_by = None, ""
+    article.save(update_fields=["unreviewed_at", "unreviewed_by"])
+
+
+def publish_urgent_notice(*, uuid: UUID, by: Viewer, now: datetime) -> Article:
+    """Publish an urgent notice before its review."""
+    with write_to_register(by=by, now=now) as writer:
+        article = lock_article(uuid, by)
+        authors = list_authors(article) | {by.ref}
+        require(article.kind == Kind.NOTICE, _("只有紧急公告可以先发布、后审核。"))
+        require(not article.expire_at or article.expire_at > now, _("这篇文章到期的日子比发布还早。请先改日子。"))
+        returned = article.reviews.filter(revision=article.version, verdict=Review.Verdict.RETURNED)
+        require(not returned.exclude(by__in=authors).exists(), _("这一稿被退回过，请先改好。"))
+        article.publish_at = now
+        apply_article_transition(writer, article, "article_hung", {"content": article.digest}, "publish_at")
+        mark_article_unreviewed(article, authors, now)
+        search.reindex_article(article)
+    return article
+
+
+def confirm_published_article(*, uuid: UUID, by: Viewer, now: datetime) -> Article:
+    """Approve content that is already public: an urgent notice, a correction or a later photo."""
+    with write_to_register(by=by, now=now) as writer:
+        article = lock_article(uuid, by, PUBLISH)
+        require(article.state == State.PUBLISHED and article.unreviewed_at, _("这一篇不需要补审，可能同事刚审过。"))
+        require(by.ref not in article.unreviewed_by.split(), _("这是您写的或发布的，要请同事审核。"))
+        writer.add_entry(article.thread, "article_reviewed", {"revision": article.version})
+        _clear_pending_review(article)
+        _record_article_review(article, Review.Verdict.APPROVED, "", by, now)
+    return article
+
+
+def _record_article_review(article: Article, verdict: str, note: str, by: Viewer, now: datetime) -> None:
+    Review.objects.create(
+        article=article, revision=article.version, verdict=verdict, note=note.strip()[:500], by=by.ref, at=now
+    )
+
+
+def return_article_to_writer(*, uuid: UUID, note: str, by: Viewer, now: datetime) -> Article:
+    """Return an article to draft with a note on what to change; its writer may do so too."""
+    if not note.strip():
+        raise Refusal(_("请写明要改什么。"))
+    with write_to_register(by=by, now=now) as writer:
+        article = lock_article(uuid, by)
+        article.publish_at = None
+        apply_article_transition(writer, article, "article_returned", {}, "publish_at")
+        _record_article_review(article, Review.Verdict.RETURNED, note, by, now)
+    return article
+
+
+def approve_article(*, uuid: UUID, by: Viewer, now: datetime, on: datetime | None = None, note: str = "") -> Article:
+    """Approve an article for publication now or at a later time; its authors may not approve it."""
+    with write_to_register(by=by, now=now) as writer:
+        article = lock_article(uuid, by, PUBLISH)
+        if by.ref in list_authors(article):
+            raise Refusal(_("这篇文章您参与过撰写，要请同事审核发布。"))
+        if article.kind == Kind.PRAISE and by.person:
+            hers = Praise.objects.filter(article=article, person__uuid=by.person)
+            require(not hers.exists(), _("表扬的是您本人，要请同事审核发布。"))
+        begins = max(on or now, now)
+        if article.expire_at and article.expire_at <= begins:
+            raise Refusal(_("这篇文章到期的日子比发布还早。请先改日子。"))
+        _clear_pending_review(article)
+        article.publish_at = begins
+        if begins > now:
+            apply_article_transition(
+                writer, article, "article_approved", {"from": begins.isoformat(timespec="minutes")}, "publish_at"
+            )
+        else:
+            _publish_article(writer, article)
+        _record_article_review(article, Review.Verdict.APPROVED, note, by, now)
+    return article
+
+
+def _publish_article(writer: RegisterWriter, article: Article) -> None:
+    apply_article_transition(writer, article, "article_published", {"content": article.digest}, "publish_at")
+    search.reindex_article(article)
+
+
+def publish_scheduled_articles(*, now: datetime) -> int:
+    """Publish the approved articles whose time has come, and return how many."""
+    count = 0
+    due = Article.objects.filter(state=State.SCHEDULED, publish_at__lte=now)
+    for uuid in due.order_by("publish_at", "pk").values_list("uuid", flat=True):
+        with write_to_register(by=SYSTEM, now=now) as writer:
+            article = lock_article(uuid, SYSTEM, PUBLISH)
+            # Checked again under the lock: the article may have been returned since the query.
+            if article.state == State.SCHEDULED and article.publish_at and article.publish_at <= now:
+                _publish_article(writer, article)
+                count += 1
+    return count
+
+
+def withdraw_article(*, uuid: UUID, why: str, by: Viewer, now: datetime) -> Article:
+    """Withdraw a published article; its page remains and gives the reason."""
+    why = " ".join(why.split())
+    if not why:
+        raise Refusal(_("请写明为什么撤下，读者会看到。"))
+    with write_to_register(by=by, now=now) as writer:
+        article = lock_article(uuid, by, PUBLISH)
+        article.why = why[:300]
+        apply_article_transition(writer, article, "article_withdrawn", {"why": article.why}, "why")
+        search.reindex_article(article)
+    return article
+
+
+def discard_article(*, uuid: UUID, by: Viewer, now: datetime) -> Article:
+    """Discard an article that was never published."""
+    with write_to_register(by=by, now=now) as writer:
+        article = lock_article(uuid, by)
+        apply_article_transition(writer, article, "article_dropped", {})
+    return article

@@ -1,0 +1,213 @@
+"""Creating and editing an article, and correcting it publicly once it is published.
+
+Only a draft's creation is entered in the register; its revisions are stored in a table of their own.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Collection
+from dataclasses import dataclass
+from datetime import date, datetime
+from typing import Any
+from uuid import UUID
+
+from django.http import Http404
+from django.utils.translation import gettext as _
+
+from mulin import canon
+from mulin.apps.press import search
+from mulin.apps.press.models import Article, Kind, Revision, State
+from mulin.apps.press.rules import article_states
+from mulin.apps.press.rules.blocks import Block, Picture, dump_blocks, list_text_lines, load_blocks
+from mulin.apps.press.rules.masking import mask_names
+from mulin.core import gate
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.places.models import Place
+from mulin.core.records import idempotency
+from mulin.core.records.days import end_of_day, to_local_date
+from mulin.core.records.locking import lock_row_or_404
+from mulin.core.records.writing import RegisterWriter, write_to_register
+from mulin.core.refusals import Changed, Refusal
+
+THREAD, WRITE, PUBLISH = "article", "press.write", "press.publish"
+MAX_ARTICLE_LENGTH = 30_000
+FIRST_YEAR, LAST_YEAR = 2000, 2100
+
+
+@dataclass(frozen=True)
+class ArticleContent:
+    """The text an editor entered for an article; `until` is its last day in lists, None for no limit."""
+
+    title: str
+    blocks: tuple[Block, ...]
+    kind: str = Kind.STORY
+    section: str = ""
+    title_en: str = ""
+    deck: str = ""
+    byline: str = ""
+    until: date | None = None
+
+
+def lock_article(uuid: UUID, by: Viewer, verb: str = WRITE) -> Article:
+    """Lock and return an article, raising 404 unless the viewer has the permission."""
+    article = lock_row_or_404(Article, "thread", "place", uuid=uuid)
+    gate.require_permission(by, verb, article)
+    return article
+
+
+def apply_article_transition(
+    writer: RegisterWriter, article: Article, verb: str, payload: dict[str, Any], *fields: str
+) -> None:
+    """Write a register entry for an article and update the state of the article and its thread."""
+    article.state = article_states.compute_next_article_state(article.state, verb)
+    writer.add_entry(article.thread, verb, payload)
+    article.save(update_fields=["state", *fields])
+    public = article.state == State.PUBLISHED
+    writer.update_thread(article.thread, state=article.state, public=public, title=article.title)
+
+
+def _set_article_content(article: Article, said: ArticleContent) -> None:
+    """Validate entered content and copy it onto an article without saving."""
+    for name in ("title", "title_en", "deck", "byline", "section"):
+        setattr(article, name, " ".join(getattr(said, name).split()))
+    if not article.title:
+        raise Refusal(_("请写标题。"))
+    if sum(map(len, list_text_lines(said.blocks))) > MAX_ARTICLE_LENGTH:
+        raise Refusal(_("正文最多 %(n)s 个字。请分成几篇。") % {"n": MAX_ARTICLE_LENGTH})
+    if said.until and not FIRST_YEAR <= said.until.year < LAST_YEAR:
+        raise Refusal(_("到期的日子不对，请再看一看。"))
+    if article.pk and (article.kind == Kind.PRAISE) != (said.kind == Kind.PRAISE):
+        raise Refusal(_("好人好事要本人同意才能登，不能和别的文章互相改。"))
+    article.kind, article.blocks = said.kind, dump_blocks(said.blocks)
+    article.expire_at = end_of_day(said.until) if said.until else None
+
+
+def _record_article_revision(article: Article, by: Viewer, now: datetime, correction: str = "") -> None:
+    Revision.objects.create(
+        article=article, number=article.version, words=article.words, by=by.ref, at=now, correction=correction
+    )
+
+
+CONTENT_FIELDS = ("kind", "section", "title", "title_en", "deck", "byline", "blocks", "expire_at", "version")
+
+
+def create_article(*, said: ArticleContent, place: Place, by: Viewer, now: datetime, key: str = "") -> Article:
+    """Create a draft article with a register number that is not public yet."""
+    if not by.can(WRITE, place.path):
+        raise Http404
+    article = Article(place=place, place_path=place.path, made_by=by.ref, made_at=now)
+    _set_article_content(article, said)
+    with write_to_register(by=by, now=now) as writer:
+        earlier = idempotency.claim_form_token(key, now=now)
+        if earlier is not None:
+            return Article.objects.select_related("thread", "place").get(uuid=earlier)
+        codes = place.path.strip("/").split("/")
+        article.thread = writer.open_thread(
+            kind=THREAD,
+            place_code=codes[1] if len(codes) > 1 else codes[0],
+            place_path=place.path,
+            state=State.DRAFT,
+            year=to_local_date(now).year,
+            title=article.title,
+        )
+        article.save()
+        _record_article_revision(article, by, now)
+        writer.add_entry(article.thread, "article_begun", {"kind": article.kind})
+        idempotency.store_form_token_result(key, str(article.uuid))
+    return article
+
+
+def _apply_content_changes(article: Article, said: ArticleContent, based_on: int) -> bool:
+    """Copy new content onto an article and return whether it differs; refuse a concurrent edit."""
+    before = (article.words, article.expire_at)
+    _set_article_content(article, said)
+    if (article.words, article.expire_at) == before:
+        return False
+    if article.version != based_on:
+        raise Changed(_("您打开以后，有人改过这篇文章。您写的还在，请对照新的内容再保存一次。"))
+    article.version += 1
+    return True
+
+
+def update_article_draft(*, uuid: UUID, said: ArticleContent, based_on: int, by: Viewer, now: datetime) -> Article:
+    """Save new content for a draft article, keeping the earlier revisions.
+
+    Raises
+    ------
+    Changed
+        Somebody else wrote in it after the form was opened; `based_on` is the version she saw.
+    """
+    with write_to_register(by=by, now=now) as writer:
+        article = lock_article(uuid, by)
+        if article.state != State.DRAFT:
+            raise Refusal(_("这篇文章现在是“%(state)s”，不能直接改。") % {"state": article.get_state_display()})
+        if _apply_content_changes(article, said, based_on):
+            article.save(update_fields=CONTENT_FIELDS)
+            _record_article_revision(article, by, now)
+            writer.update_thread(article.thread, title=article.title)
+    return article
+
+
+def correct_article(
+    *, uuid: UUID, said: ArticleContent, correction: str, based_on: int, by: Viewer, now: datetime
+) -> Article:
+    """Correct a published article and attach a permanent public note of what was wrong."""
+    correction = " ".join(correction.split())
+    if not correction:
+        raise Refusal(_("请写明更正了什么，读者会在文章下面看到。"))
+    with write_to_register(by=by, now=now) as writer:
+        article = lock_article(uuid, by, PUBLISH)
+        if not _apply_content_changes(article, said, based_on):
+            raise Refusal(_("文章没有改动，不用更正。"))
+        require_referenced_photos(article)
+        said_now = {"content": article.digest, "correction": correction}
+        apply_article_transition(writer, article, "article_corrected", said_now, *CONTENT_FIELDS)
+        _record_article_revision(article, by, now, correction)
+        mark_article_unreviewed(article, [by.ref], now)
+        search.reindex_article(article)
+    return article
+
+
+def mark_article_unreviewed(article: Article, refs: Collection[str], now: datetime) -> None:
+    """Mark public content as seen only by the given people; a colleague must review it the same day."""
+    article.unreviewed_by = " ".join(sorted({*article.unreviewed_by.split(), *refs}))
+    article.unreviewed_at = article.unreviewed_at or now
+    article.save(update_fields=["unreviewed_by", "unreviewed_at"])
+
+
+def _redact_article_json(said: str, photos: Collection[int], names: Collection[str]) -> dict[str, str]:
+    found: dict[str, str] = json.loads(said)
+    left = tuple(one for one in load_blocks(found["blocks"]) if not (isinstance(one, Picture) and one.photo in photos))
+    heads = {name: mask_names(found[name], names) for name in ("title", "title_en", "deck", "byline")}
+    return found | heads | {"blocks": dump_blocks(mask_names(left, names))}
+
+
+def redact_article(*, uuid: UUID, photos: Collection[int], names: Collection[str], now: datetime) -> None:
+    """Remove the given photos and names from an article and its earlier revisions."""
+    with write_to_register(by=SYSTEM, now=now) as writer:
+        article = lock_article(uuid, SYSTEM)
+        for revision in article.revisions.all():
+            revision.words = canon.to_canonical_json(_redact_article_json(revision.words, photos, names))
+            revision.correction = mask_names(revision.correction, names)
+            revision.save(update_fields=["words", "correction"])
+        for photo in article.photos.all():
+            photo.alt, photo.credit = mask_names((photo.alt, photo.credit), names)
+            photo.save(update_fields=["alt", "credit"])
+        before = article.words
+        for name, value in _redact_article_json(before, photos, names).items():
+            setattr(article, name, value)
+        if article.words != before:
+            article.version += 1
+            # The register holds the hash of the text, so the changed text needs a new entry.
+            apply_article_transition(writer, article, "article_masked", {"content": article.digest}, *CONTENT_FIELDS)
+            _record_article_revision(article, SYSTEM, now)
+            search.reindex_article(article)
+
+
+def require_referenced_photos(article: Article) -> None:
+    """Refuse an article whose text refers to a photo that it does not have."""
+    there = set(article.photos.values_list("number", flat=True))
+    for block in article.parts:
+        if isinstance(block, Picture) and block.photo not in there:
+            raise Refusal(_("没有第 %(n)s 张照片。请先加上，或者去掉那一行。") % {"n": block.photo})

@@ -1,0 +1,64 @@
+"""Choosing a community's logo and colours."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.press.actions.branding_thread import branding_transaction
+from mulin.apps.press.models import Identity
+from mulin.core.gate import Viewer
+from mulin.core.places.models import Place
+from mulin.core.places.permission import require_permission_at
+from mulin.core.refusals import Changed, Refusal
+from mulin.engines import identity
+
+PUBLISH_PERMISSION = "press.publish"
+
+
+def build_logo_payload(row: Identity) -> dict[str, Any]:
+    """Return a logo's name, colour, motif and version as a register entry records them."""
+    return {name: getattr(row, name) for name in ("name", "name_en", "hue", "motif", "version")}
+
+
+def choose_logo(
+    *,
+    place: Place,
+    name: str,
+    name_en: str,
+    hue: int,
+    motif: str,
+    by: Viewer,
+    now: datetime,
+    based_on: int | None = None,
+) -> Identity:
+    """Set a community's name, English name, hue and motif; unchanged choices do nothing.
+
+    `based_on` is the version the form showed, 0 if there was no logo yet. None skips the conflict check,
+    where nobody else can have chosen.
+    """
+    require_permission_at(by, PUBLISH_PERMISSION, place.path)
+    try:
+        face = identity.Face(" ".join(name.split()), " ".join(name_en.split()), hue % 360, motif)
+    except identity.BadFace as bad:
+        raise Refusal(f"{bad}。") from bad
+    with branding_transaction(place.path, by=by, now=now) as acts:
+        row = Identity.objects.filter(place=place).first() or Identity(place=place, place_path=place.path, version=0)
+        if based_on is not None and based_on != row.version:
+            raise Changed(_("刚才有同事换了标识，请看过再启用。"))
+        if row.version and row.face == face:
+            return row
+        # Residents must be able to tell communities apart, so a similar colour with the same motif is refused.
+        for other in Identity.objects.filter(motif=face.motif).exclude(place=place).order_by("pk"):
+            if identity.alike(face, other.face):
+                raise Refusal(
+                    _("%(name)s已经用了这个图案和差不多的颜色。请换一个图案，或者换一种颜色，大家才分得清。")
+                    % {"name": other.name}
+                )
+        row.name, row.name_en, row.hue, row.motif = face.name, face.name_en, face.hue, face.motif
+        row.version, row.chosen_by, row.chosen_at = row.version + 1, by.ref, now
+        row.save()
+        acts.add_entry("face_chosen", **build_logo_payload(row))
+    return row

@@ -1,0 +1,23 @@
+"""The public thread on which changes to a community's logo and signs are recorded."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from datetime import datetime
+
+from django.utils.translation import gettext_noop
+
+from mulin.core.gate import Viewer
+from mulin.core.places.place_entries import PlaceEntryWriter, write_place_entries
+from mulin.core.places.queries import get_community_path
+
+KIND = "face"
+TITLE = gettext_noop("社区的样子")
+
+
+@contextmanager
+def branding_transaction(path: str, *, by: Viewer, now: datetime) -> Iterator[PlaceEntryWriter]:
+    """Open a register transaction on the branding thread of the community that contains a place path."""
+    with write_place_entries(get_community_path(path), kind=KIND, title=TITLE, by=by, now=now, public=True) as acts:
+        yield acts

@@ -1,0 +1,127 @@
+"""Publishing a newspaper issue: the proofread PDF is stored unchanged and named in the register."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import datetime
+from uuid import UUID
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.press.actions.issues import PUBLISH, _lock_unprinted_issue, request_new_layout
+from mulin.apps.press.models.issues import Correction, Issue, Output
+from mulin.apps.press.queries import issues as queries
+from mulin.apps.press.rules import editions, permits
+from mulin.core import gate, storage
+from mulin.core.exports.pdf_response import find_print_theme
+from mulin.core.gate import Viewer
+from mulin.core.places.place_entries import write_place_entries
+from mulin.core.records import attachments, undo_window
+from mulin.core.records.locking import lock_row_or_404
+from mulin.core.records.models import Attachment, Thread
+from mulin.core.refusals import Changed, Refusal, require
+from mulin.engines import typeset
+from mulin.engines.typeset.newspaper import Newspaper
+
+KIND = "newspaper"  # of the thread under which all issues of a place stand
+
+
+def render_large_print_edition(issue: Issue, paper: Newspaper) -> bytes:
+    """Render an issue's large-print PDF, with the same legal lines and look as the newspaper."""
+    text = editions.build_large_print_text(
+        issue.name, issue.number, issue.day, issue.pieces, phone=paper.phone, publisher=paper.publisher
+    )
+    legal = [typeset.Paragraph(line) for line in f"{paper.licence}　{paper.imprint}".split("　") if line]
+    text = replace(text, title=text.title if paper.numbered else issue.name, blocks=[*legal, *text.blocks])
+    return typeset.sheet("large_print", text, look=find_print_theme(issue.place_path)).pdf
+
+
+def store_issue_files(issue: Issue, thread: Thread, made: dict[Output.Kind, bytes], now: datetime) -> dict[str, str]:
+    """Store the PDF editions of an issue and return their SHA-256 hashes by kind."""
+    audience = Attachment.STAFF if issue.internal else Attachment.PUBLIC
+    files = {}
+    for kind, data in made.items():
+        caption = f"{issue.name}{issue.number}{kind.label}"
+        file = attachments.create_attachment(thread, data, role=KIND, audience=audience, caption=caption, now=now)
+        Output.objects.create(issue=issue, kind=kind, file=file)
+        files[str(kind)] = file.sha256
+    return files
+
+
+def _require_fit_to_print(issue: Issue, by: Viewer, now: datetime) -> None:
+    require(
+        issue.licence and issue.permit == queries.find_permit_for_issue(issue, now),
+        _("排版以后，许可的情况变了。请先重新排。"),
+    )
+    for slot in issue.slots.exclude(stands=None):
+        named = {"title": slot.heading}
+        require(not slot.stale, _("《%(title)s》改写以后，事情有了变化。请打开核对，再存一次。") % named)
+        require(slot.written_by != by.ref, _("《%(title)s》的正文是您改写的，要请别人看过、出版。") % named)
+    for piece in issue.pieces if issue.internal else ():
+        words = " ".join((piece.title, piece.deck, *piece.text))
+        require(
+            not permits.SELF_REFERENCE_PATTERN.search(words),
+            _("内部资料不能自称“本报”“本刊”，请改《%(title)s》。") % {"title": piece.heading},
+        )
+
+
+def print_issue(*, uuid: UUID, version: int, by: Viewer, now: datetime) -> Issue:
+    """Publish an issue exactly as proofread; `version` is that of the proof the editor saw."""
+    seen = Issue.objects.select_related("place").get(uuid=uuid)
+    gate.require_permission(by, PUBLISH, seen)
+    large = render_large_print_edition(seen, queries.build_masthead(seen, now))
+    with write_place_entries(seen.place_path, kind=KIND, title=f"{seen.name}", by=by, now=now, public=True) as acts:
+        issue = _lock_unprinted_issue(uuid, by)
+        if issue.version != version:
+            raise Changed(_("您看过以后，有人改了这一期。请看一看新的版面，再印。"))
+        require(issue.fresh and bytes(issue.sheet), _("版面还没有排好。"))
+        _require_fit_to_print(issue, by, now)
+        files = store_issue_files(
+            issue, acts.thread, {Output.Kind.PAPER: bytes(issue.sheet), Output.Kind.LARGE: large}, now
+        )
+        issue.state, issue.printed_at, issue.sheet = Issue.State.PRINTED, now, b""
+        issue.save(update_fields=["state", "printed_at", "sheet"])
+        acts.add_entry("issue_printed", name=issue.name, issue=issue.number, pages=issue.pictures.count(), files=files)
+    return issue
+
+
+def unpublish_issue(*, uuid: UUID, by: Viewer, now: datetime) -> Issue:
+    """Turn a just-published issue back into a proof with the same number, and remove its files."""
+    seen = gate.get_visible_or_404(Issue.objects.defer("sheet"), by, "desk", uuid=uuid)
+    with write_place_entries(seen.place_path, kind=KIND, title=seen.name, by=by, now=now, public=True) as acts:
+        issue = lock_row_or_404(Issue, "place", uuid=uuid)
+        undo_window.require_undo_window(issue.printed_at, now)
+        later = Issue.objects.filter(place=issue.place, number__gt=issue.number)
+        require(not later.exists(), _("下一期已经开始做了，这一期不能撤回。有错请写更正。"))
+        require(not (issue.sample_on or issue.corrections.exists()), _("已经送了样本或者登了更正，不能撤回。"))
+        outputs = list(issue.outputs.select_related("file"))
+        papers = (storage.read_file(one.file.path) for one in outputs if one.kind == Output.Kind.PAPER)
+        issue.sheet = next(filter(None, papers), b"")
+        issue.state, issue.printed_at = Issue.State.PROOF, None
+        issue.version = issue.laid = issue.version + 1  # a form from before must not publish it again
+        issue.save(update_fields=["state", "printed_at", "sheet", "version", "laid"])
+        acts.add_entry("issue_taken_back", name=issue.name, issue=issue.number)
+        for output in outputs:
+            output.delete()
+            attachments.delete_attachment(output.file, by=by, now=now)
+        if not issue.sheet:  # a photo was withdrawn meanwhile, and the files were not made again yet
+            request_new_layout(issue, by=by, now=now)
+    return issue
+
+
+def add_issue_correction(*, uuid: UUID, key: str, text: str, by: Viewer, now: datetime) -> Correction:
+    """Record a correction to a printed piece, shown on the web at once and on paper in the next issue."""
+    text = " ".join(text.split())[:300]
+    require(text, _("请写明哪里错了、应当是什么。"))
+    issue = Issue.objects.select_related("place").filter(uuid=uuid).first()
+    if issue is None:
+        raise Refusal(_("没有这一期。"))
+    gate.require_permission(by, PUBLISH, issue)
+    require(issue.printed_at, _("还没有出版，直接改就可以。"))
+    piece = next((one for one in issue.pieces if one.key == key), None)
+    if piece is None:
+        raise Refusal(_("这一期没有这篇稿子。"))
+    with write_place_entries(issue.place_path, kind=KIND, title=issue.name, by=by, now=now, public=True) as acts:
+        row = Correction.objects.create(issue=issue, key=key, text=text, by=by.ref, at=now)
+        acts.add_entry("issue_corrected", name=issue.name, issue=issue.number, piece=piece.heading, text=text)
+    return row

@@ -1,0 +1,165 @@
+"""Staff pages for a community's logo and colours: choose, preview, download the files for the print shop."""
+
+from __future__ import annotations
+
+from urllib.parse import urlencode
+
+from django.contrib import messages
+from django.http import Http404, HttpResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.html import format_html
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.press.actions.branding import PUBLISH_PERMISSION, choose_logo
+from mulin.apps.press.desk.articles import LAYOUT
+from mulin.apps.press.forms.branding import LogoForm
+from mulin.apps.press.models import Identity
+from mulin.apps.press.paper.branding import build_drawing_page, load_logo_fonts
+from mulin.apps.press.paper.print_shop_kit import build_print_shop_kit
+from mulin.apps.press.queries.branding import (
+    build_contact_details,
+    build_default_logo,
+    find_chosen_logo,
+    find_community_by_code,
+    get_community_logo,
+    get_notice_board_heading,
+    list_door_plates,
+)
+from mulin.core.exports.disclosure import NOBODY, mark_as_download
+from mulin.core.exports.pdf_response import build_pdf_unavailable_response, render_pdf_response
+from mulin.core.places.models import Place
+from mulin.core.places.queries import find_subdistrict, list_permitted_communities
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Refusal
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error
+from mulin.core.workbench import Cell, Column, Link, Listing, serve_list
+from mulin.engines import identity, typeset
+
+LOGO_FIELDS = ("name", "name_en", "hue", "motif")
+
+
+def _get_managed_community_or_404(request: Request, code: str) -> Place:
+    place = find_community_by_code(code)
+    if place is None or not request.viewer.can(PUBLISH_PERMISSION, place.path):
+        raise Http404
+    return place
+
+
+@declare_page_access(verb=PUBLISH_PERMISSION)
+def list_community_logos(request: Request) -> HttpResponse:
+    """List the logos of the viewer's communities, or redirect to the only one."""
+    mine, whole = list(list_permitted_communities(request.viewer, PUBLISH_PERMISSION)), find_subdistrict()
+    if len(mine) == 1:
+        return redirect("press:face", mine[0].code)
+    chosen_on = {
+        key: to_local_date(at)
+        for key, at in Identity.objects.filter(place__in=mine).values_list("place_id", "chosen_at")
+    }
+
+    def draw_logo(place: Place) -> Cell:
+        return Cell(
+            format_html(
+                '<img class="logo" src="{}" width="208" height="56" alt="">',
+                reverse("press:picture", args=[place.code, "lying"]),
+            )
+        )
+
+    links = (
+        [Link(_("指路牌和导览图"), reverse("press:signs"), "map-pin")]
+        if request.viewer.can_somewhere("map.edit")
+        else []
+    )
+    if whole and request.viewer.can(PUBLISH_PERMISSION, whole.path):
+        links.append(Link(_("街道首页照片"), reverse("press:home_photo", args=[whole.code]), "image"))
+    listing = Listing(
+        title=gettext_lazy("社区标识"),
+        subtitle=_("网页、信纸、胸牌、门牌和指路牌统一使用"),
+        rows=mine,
+        columns=[
+            Column(_("社区"), lambda place: Cell(place.title, reverse("press:face", args=[place.code]))),
+            Column(_("标志"), draw_logo),
+            Column(_("设定日期"), lambda place: chosen_on.get(place.pk) or Cell(_("未设定"), style="tag tag--gold")),
+            Column(
+                _("首页照片"),
+                lambda place: Cell(_("查看"), reverse("press:home_photo", args=[place.code]), style="link"),
+            ),
+            Column(
+                _("操作"), lambda place: Cell(_("下载印刷文件"), reverse("press:kit", args=[place.code]), style="link")
+            ),
+        ],
+        export=None,
+        links=links,
+        layout=LAYOUT,
+    )
+    return serve_list(request, listing)
+
+
+@declare_page_access(verb=PUBLISH_PERMISSION, post=True)
+def edit_community_logo(request: Request, code: str) -> HttpResponse:
+    """Show, preview or save a community's logo choices; a preview stores nothing."""
+    place = _get_managed_community_or_404(request, code)
+    row, status = find_chosen_logo(place), 200
+    now = row.face if row else build_default_logo(place)
+    first = {name: getattr(now, name) for name in LOGO_FIELDS}
+    trying = "motif" in request.GET or "look" in request.POST
+    form = LogoForm(
+        request.POST or (request.GET if trying else None), initial={**first, "based_on": row.version if row else 0}
+    )
+    if request.method == "POST" and not trying:
+        status = INVALID_FORM_STATUS
+        if form.is_valid():
+            with refusal_as_form_error(form):
+                choose_logo(place=place, by=request.viewer, now=timezone.now(), **form.cleaned_data)
+                messages.success(request, _("标识已启用。网页立即更换，此后的印刷品使用新标识。"))
+                return redirect("press:face", code)
+    sent = form.is_bound and form.is_valid()
+    seen = {name: form.cleaned_data[name] for name in LOGO_FIELDS} if sent else first
+    context = {
+        "place": place, "form": form, "row": row, "seen": seen, "query": urlencode(seen), "trying": sent,
+    }  # fmt: skip
+    part = trying and request.method == "GET" and request.headers.get("HX-Request")
+    return render(request, "press/face_seen.html" if part else "press/face.html", context, status=status)
+
+
+@declare_page_access(verb=PUBLISH_PERMISSION)
+def download_style_guide(request: Request, code: str) -> HttpResponse:
+    """Serve the one-sheet style guide, as SVG or PDF, of the chosen logo or the one being previewed."""
+    place, now = _get_managed_community_or_404(request, code), timezone.now()
+    asked = LogoForm(request.GET) if "motif" in request.GET else None
+    if asked is not None and not asked.is_valid():
+        raise Http404
+    wanted = {name: asked.cleaned_data[name] for name in LOGO_FIELDS} if asked else None
+    shown = identity.Face(**wanted) if wanted else get_community_logo(place)
+    try:
+        drawn = identity.guide(
+            shown,
+            load_logo_fonts(),
+            _get_contact_details(request, place),
+            get_notice_board_heading(place),
+            rooms=list_door_plates(place, now),
+        )
+    except typeset.NoFont as reason:
+        return build_pdf_unavailable_response(reason)
+    if "pdf" in request.GET:
+        return render_pdf_response("drawn", build_drawing_page(drawn), file=f"face-{place.code}", discloses=NOBODY)
+    return HttpResponse(drawn.svg(), content_type="image/svg+xml")
+
+
+def _get_contact_details(request: Request, place: Place) -> identity.Contact:
+    return build_contact_details(place, request.build_absolute_uri("/"))
+
+
+@declare_page_access(verb=PUBLISH_PERMISSION)
+def download_print_shop_kit(request: Request, code: str) -> HttpResponse:
+    """Serve the ZIP of a community's logo files for the print shop."""
+    place = _get_managed_community_or_404(request, code)
+    try:
+        data = build_print_shop_kit(place, request.build_absolute_uri("/"), timezone.now())
+    except (typeset.NoFont, Refusal) as reason:
+        return build_pdf_unavailable_response(reason)
+    response = HttpResponse(data, content_type="application/zip")
+    return mark_as_download(response, f"face-{place.code}.zip", discloses=NOBODY)

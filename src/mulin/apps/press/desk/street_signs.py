@@ -1,0 +1,247 @@
+"""Staff pages for street signs: which are outdated, which are to be made, and what each says today."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import Any
+from uuid import UUID
+
+from django.http import Http404, HttpResponse
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.press.actions import street_signs
+from mulin.apps.press.actions.street_signs import MAP_EDIT_PERMISSION
+from mulin.apps.press.desk.articles import LAYOUT
+from mulin.apps.press.forms.street_signs import SignForm
+from mulin.apps.press.models import Sign, SignKind, SignState
+from mulin.apps.press.paper.branding import build_drawing_page
+from mulin.apps.press.paper.street_signs import draw_sign_panel
+from mulin.apps.press.queries.street_signs import DEFAULT_DESTINATIONS, SignPosition, list_outdated_signs
+from mulin.apps.press.table import build_sign_export_rows
+from mulin.core import gate
+from mulin.core.access import actor_names
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.exports.pdf_response import build_pdf_unavailable_response, render_pdf_response
+from mulin.core.gate import Viewer
+from mulin.core.places.list_filters import build_community_filter
+from mulin.core.places.models import Need
+from mulin.core.places.queries import get_community_title, list_permitted_communities
+from mulin.core.places.walking_network import build_in_force_filter, has_walking_network
+from mulin.core.records.days import to_local_date
+from mulin.core.records.models import Entry
+from mulin.core.refusals import Refusal
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import (
+    Action,
+    ActionSubject,
+    Cell,
+    ChoiceFilter,
+    Column,
+    Export,
+    Link,
+    Listing,
+    ListTab,
+    Record,
+    SearchFilter,
+    TimelineItem,
+    serve_action,
+    serve_list,
+    serve_record,
+)
+from mulin.core.workbench.action_pages import Text
+from mulin.engines import typeset
+
+STATES: dict[str, tuple[Text, str]] = {
+    SignState.PLANNED: (gettext_lazy("待安装"), "state state--waiting"),
+    SignState.STANDING: (gettext_lazy("在用"), "state state--done"),
+    SignState.GONE: (gettext_lazy("已拆除"), "state"),
+}
+STEPS = {
+    "sign_planned": gettext_lazy("新增标牌"),
+    "sign_put_up": gettext_lazy("登记安装"),
+    "sign_renewed": gettext_lazy("登记更换"),
+    "sign_taken_down": gettext_lazy("登记拆除"),
+}
+
+
+def _build_sign_list_link() -> Link:
+    return Link(_("指路牌和导览图"), reverse("press:signs"))
+
+
+def _build_sign_state_cell(row: Sign) -> Cell:
+    label, style = STATES.get(row.state, ("", ""))
+    return Cell(label, style=style)
+
+
+@declare_page_access(verb=MAP_EDIT_PERMISSION)
+def list_street_signs(request: Request) -> HttpResponse:
+    """List the street signs, marking the outdated ones with the reasons."""
+    viewer, mine = request.viewer, gate.filter_visible(Sign.objects.all(), request.viewer, "desk")
+    wrongs = {one.sign.pk: one.reasons for one in list_outdated_signs(mine, timezone.now())}
+    views = {
+        "wrong": mine.filter(pk__in=wrongs),
+        "planned": mine.filter(state=SignState.PLANNED),
+        "gone": mine.filter(state=SignState.GONE),
+    }
+    rows = views.get(request.GET.get("view", ""), mine.exclude(state=SignState.GONE))
+
+    def name(row: Sign) -> Cell:
+        reasons = wrongs.get(row.pk, ())
+        return Cell(
+            row.name,
+            reverse("press:sign", args=[row.uuid]),
+            " ".join(reasons),
+            tags=((_("需更换"), "warm"),) if reasons else (),
+        )
+
+    listing = Listing(
+        title=gettext_lazy("指路牌和导览图"),
+        rows=rows.order_by("place_path", "state", "pk"),
+        views=[
+            ListTab(_("全部")),
+            ListTab(_("需更换"), "?view=wrong", len(wrongs)),
+            ListTab(_("待安装"), "?view=planned"),
+            ListTab(_("已拆除"), "?view=gone"),
+        ],
+        filters=[
+            SearchFilter(_("位置"), ["name"], storable=True),
+            ChoiceFilter("kind", _("类别"), SignKind.choices),
+            build_community_filter(viewer, MAP_EDIT_PERMISSION),
+        ],
+        columns=[
+            Column(_("位置"), name, sort="name"),
+            Column(_("社区"), lambda row: get_community_title(row.place_path), sort="place_path"),
+            Column(_("类别"), lambda row: row.get_kind_display(), sort="kind"),
+            Column(_("状态"), _build_sign_state_cell),
+            Column(_("安装日期"), "installed_on", sort="installed_on"),
+        ],
+        export=Export(NOBODY, build_sign_export_rows),
+        primary=Link(_("新增标牌"), reverse("press:sign_new"), "plus"),
+    )
+    return serve_list(request, listing)
+
+
+@declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
+def add_street_sign(request: Request) -> HttpResponse:
+    """Show the form for a new street sign's position; its arrows are computed."""
+    viewer, now = request.viewer, timezone.now()
+    needs = [
+        (need.code, need.title)
+        for need in Need.objects.filter(build_in_force_filter(to_local_date(now))).order_by("order")
+    ]
+    first = {"kind": "post", "needs": [code for code, _name in needs if code in DEFAULT_DESTINATIONS], "heading": 0}
+
+    def plan(form: SignForm) -> str:
+        data = form.cleaned_data
+        (lon, lat), asked = data["point"], {name: data[name] for name in ("kind", "name", "needs", "key")}
+        row = street_signs.plan_street_sign(
+            place=data["community"], spot=SignPosition(lon, lat, data["heading"]), by=viewer, now=now, **asked
+        )
+        return reverse("press:sign", args=[row.uuid])
+
+    action = Action(
+        _("新增标牌"),
+        plan,
+        partial(
+            SignForm, communities=list_permitted_communities(viewer, MAP_EDIT_PERMISSION), needs=needs, initial=first
+        ),
+        button=_("生成标牌"),
+        note=_("箭头、分钟和有无台阶按老人的步速自动算出。路或设施变了，列表里会提示更换。"),
+        intro="" if has_walking_network() else "press/sign_without_map.html",
+    )
+    return serve_action(request, ActionSubject(title=_("指路牌和导览图"), url=reverse("press:signs")), action)
+
+
+def _get_sign_or_404(request: Request, uuid: UUID) -> Sign:
+    viewer = request.viewer
+    return gate.get_visible_or_404(Sign.objects.select_related("place"), viewer, "desk", uuid=uuid)
+
+
+def _build_sign_timeline(row: Sign) -> list[TimelineItem]:
+    entries = list(Entry.objects.filter(verb__in=STEPS, payload__contains=str(row.uuid)).order_by("-seq"))
+    who = actor_names.get_public_actor_names(entry.actor for entry in entries)
+    return [TimelineItem(entry.at, STEPS[entry.verb], who.get(entry.actor, "")) for entry in entries]
+
+
+def _build_sign_record(row: Sign) -> Record:
+    return Record(
+        title=row.name,
+        url=reverse("press:sign", args=[row.uuid]),
+        parent=_build_sign_list_link(),
+        layout=LAYOUT,
+        template="press/sign.html",
+        facts="press/sign_facts.html",
+        context=lambda: {
+            "sign": row,
+            "mapped": has_walking_network,
+            "state": _build_sign_state_cell(row),
+            "community": get_community_title(row.place_path),
+            "reasons": [
+                reason
+                for one in list_outdated_signs(Sign.objects.filter(pk=row.pk), timezone.now())
+                for reason in one.reasons
+            ],
+            "history": partial(_build_sign_timeline, row),
+        },
+    )
+
+
+def _build_sign_actions(viewer: Viewer, row: Sign) -> dict[str, Action]:
+    how: dict[str, Any] = {"sign": row, "by": viewer, "now": timezone.now()}
+    there = row.state != SignState.GONE
+    return {
+        "up": Action(
+            STEPS["sign_renewed" if row.state == SignState.STANDING else "sign_put_up"],
+            lambda _form: street_signs.record_sign_installed(**how),
+            offered=there,
+            icon="check",
+            note=_("记为今天安装，牌面按今天算出的分钟和方向存档。"),
+        ),
+        "down": Action(
+            STEPS["sign_taken_down"],
+            lambda _form: street_signs.record_sign_removed(**how),
+            offered=there,
+            icon="trash-2",
+            note=_("这块牌子记为拆了。再立要重新登记。"),
+        ),
+    }
+
+
+@declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
+def show_street_sign(request: Request, uuid: UUID) -> HttpResponse:
+    """Show a street sign as it would be made today, and what is outdated on the installed one."""
+    row = _get_sign_or_404(request, uuid)
+    links = [Link(_("下载印刷文件"), f"{reverse('press:sign_picture', args=[uuid])}?pdf=1", "printer")]
+    next_step: str | Link = "up" if row.state == SignState.PLANNED else links[0]
+    if not has_walking_network():  # the map was taken back
+        links, next_step = [], ""
+    return serve_record(
+        request, _build_sign_record(row), _build_sign_actions(request.viewer, row), next_step=next_step, links=links
+    )
+
+
+@declare_page_access(verb=MAP_EDIT_PERMISSION)
+def download_sign_panel(request: Request, uuid: UUID) -> HttpResponse:
+    """Serve a sign's panel as SVG, or with `?pdf` as a PDF with bleed and crop marks."""
+    row = _get_sign_or_404(request, uuid)
+    try:
+        panel = draw_sign_panel(row, timezone.now())
+    except (typeset.NoFont, Refusal) as reason:
+        return build_pdf_unavailable_response(reason)
+    if "pdf" in request.GET:
+        return render_pdf_response(
+            "drawn", build_drawing_page(panel, cut=True), file=f"sign-{row.kind}-{row.pk}", discloses=NOBODY
+        )
+    return HttpResponse(panel.svg(), content_type="image/svg+xml")
+
+
+@declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
+def serve_sign_action(request: Request, uuid: UUID, what: str) -> HttpResponse:
+    """Serve one action of a street sign's staff page at its own URL."""
+    row = _get_sign_or_404(request, uuid)
+    if (action := _build_sign_actions(request.viewer, row).get(what)) is None:
+        raise Http404
+    return serve_action(request, _build_sign_record(row), action)

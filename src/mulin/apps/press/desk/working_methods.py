@@ -1,0 +1,237 @@
+"""Staff pages for writing, copying, publishing and importing working methods (工作法)."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import Any
+
+from django.contrib import messages
+from django.http import Http404, HttpResponse
+from django.shortcuts import redirect
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy, pgettext_lazy
+
+from mulin.apps.press.actions import working_methods as actions
+from mulin.apps.press.actions.articles import PUBLISH, WRITE
+from mulin.apps.press.forms.working_methods import (
+    MethodForm,
+    MethodImportForm,
+    NewMethodForm,
+    PublishableMethodForm,
+    TargetPlaceForm,
+)
+from mulin.apps.press.models import Method
+from mulin.apps.press.queries import working_methods as queries
+from mulin.apps.press.rules import working_methods as rules
+from mulin.apps.press.views.working_methods import get_method_or_404
+from mulin.core import gate
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.gate import Viewer
+from mulin.core.places.list_filters import build_community_filter
+from mulin.core.places.queries import list_permitted_places
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import refusal_as_message
+from mulin.core.workbench import (
+    Action,
+    ActionSubject,
+    Cell,
+    ChoiceFilter,
+    Column,
+    Export,
+    Link,
+    Listing,
+    ListTab,
+    Record,
+    SearchFilter,
+    serve_action,
+    serve_list,
+    serve_record,
+)
+from mulin.core.workbench.action_pages import Text
+from mulin.core.workbench.register_history import build_register_timeline
+
+STATES: dict[str, tuple[Text, str]] = {
+    rules.DRAFT: (gettext_lazy("草稿"), "state"),
+    rules.SHOWN: (gettext_lazy("已公开"), "state state--done"),
+    rules.WITHDRAWN: (gettext_lazy("已撤回"), "state"),
+}
+STEPS = {
+    "method_written": (pgettext_lazy("history", "新建工作法"), "plus"),
+    "method_shown": (pgettext_lazy("history", "公开"), "megaphone"),
+    "method_withdrawn": (pgettext_lazy("history", "撤回"), "eye-off"),
+    "method_brought": (pgettext_lazy("history", "导入工作法"), "upload"),
+}
+
+
+def _build_method_state_cell(row: Method) -> Cell:
+    label, style = STATES.get(row.state, ("", ""))
+    return Cell(label, style=style)
+
+
+@declare_page_access(verb=WRITE, post=True)
+def list_staff_methods(request: Request) -> HttpResponse:
+    """List the working methods written or copied at the viewer's places, and offer the import."""
+    viewer = request.viewer
+
+    def bring(form: MethodImportForm) -> str:
+        row = actions.import_method_file(
+            data=form.cleaned_data["file"], place=form.cleaned_data["place"], by=viewer, now=timezone.now()
+        )
+        return reverse("press:method", args=[row.thread.number])
+
+    importing = Action(
+        _("导入工作法"),
+        bring,
+        partial(MethodImportForm, places=list_permitted_places(viewer, PUBLISH)),
+        icon="upload",
+        success=_("已导入。"),
+        note=_("导入以后公开，并注明来自哪里。"),
+    )
+    listing = Listing(
+        title=gettext_lazy("工作法"),
+        rows=queries.list_editable_methods(viewer),
+        views=[ListTab(_("全部")), *(ListTab(label, f"?state={code}") for code, (label, _style) in STATES.items())],
+        filters=[
+            SearchFilter(_("内容或编号"), ["content", "thread__number"], storable=True),
+            ChoiceFilter("state", _("状态"), [(code, label) for code, (label, _style) in STATES.items()]),
+            build_community_filter(viewer, WRITE),
+        ],
+        columns=[
+            Column(
+                gettext_lazy("名称"), lambda row: Cell(str(row), reverse("press:method_desk", args=[row.thread.number]))
+            ),
+            Column(gettext_lazy("编号"), "thread__number", sort="thread__number"),
+            Column(gettext_lazy("来源"), "whose", sort="place_path"),
+            Column(gettext_lazy("状态"), _build_method_state_cell),
+            Column(gettext_lazy("最近更新"), "thread__changed_at", sort="thread__changed_at"),
+        ],
+        export=Export(NOBODY),
+        actions={"bring": importing} if viewer.can_somewhere(PUBLISH) else {},
+        default_post="bring",
+        links=[Link(_("借鉴别处的做法"), reverse("press:methods"), "book-open")],
+        primary=Link(_("新建工作法"), reverse("press:method_new"), "plus"),
+        empty=_("还没有写下工作法"),
+    )
+    return serve_list(request, listing)
+
+
+@declare_page_access(verb=WRITE, post=True)
+def start_method(request: Request) -> HttpResponse:
+    """Show the form for a new working method and save it as a draft."""
+
+    def write(form: NewMethodForm) -> str:
+        said = form.cleaned_data
+        row = actions.create_method(
+            card=form.card(), place=said["place"], by=request.viewer, now=timezone.now(), key=said["key"]
+        )
+        return reverse("press:method_desk", args=[row.thread.number])
+
+    action = Action(
+        _("新建工作法"),
+        write,
+        partial(NewMethodForm, places=list_permitted_places(request.viewer, WRITE)),
+        button=_("保存草稿"),
+        note=_("草稿不公开。请写到别人照着就能做。"),
+    )
+    return serve_action(request, ActionSubject(title=_("工作法"), url=reverse("press:methods_desk")), action)
+
+
+def _build_method_record(row: Method) -> Record:
+    return Record(
+        title=str(row),
+        number=row.thread.number,
+        url=reverse("press:method_desk", args=[row.thread.number]),
+        parent=Link(_("工作法"), reverse("press:methods_desk")),
+        template="press/method_desk.html",
+        facts="press/method_facts.html",
+        default_post="edit",
+        context=lambda: {
+            "method": row,
+            "state": _build_method_state_cell(row),
+            "texts": [
+                (label, text)
+                for name, (label, _most) in rules.PARTS.items()
+                if name != "title" and (text := getattr(row.card, name))
+            ],
+            "history": partial(build_register_timeline, row.thread, STEPS),
+        },
+    )
+
+
+def _build_method_actions(viewer: Viewer, row: Method) -> dict[str, Action]:
+    how: dict[str, Any] = {"number": row.thread.number, "by": viewer, "now": timezone.now()}
+    publishes, shown = gate.has_permission(viewer, PUBLISH, row), row.state == rules.SHOWN
+
+    def edit(form: MethodForm) -> None:
+        actions.update_method(card=form.card(), based_on=form.cleaned_data["based_on"] or 0, **how)
+        if form.cleaned_data.get("show"):
+            actions.publish_method(**how)
+
+    form = partial(
+        PublishableMethodForm if publishes and not shown else MethodForm,
+        initial=MethodForm.build_initial_data(row.card, row.revision),
+        copied=bool(row.copied),
+    )
+    note = _("这条工作法已经公开，修改随即可见。") if shown else _("草稿不公开。请写到别人照着就能做。")
+    offered = {
+        "edit": Action(_("编辑"), edit, form, offered=not row.home, note=note, button=_("保存"), icon="pencil-line")
+    }
+    if publishes:
+        offered["show"] = Action(
+            _("公开"),
+            lambda _form: actions.publish_method(**how),
+            offered=not shown,
+            success=_("已公开。"),
+            icon="megaphone",
+            note=_("公开以后人人可见，其他社区可以借鉴。"),
+        )
+        offered["withdraw"] = Action(
+            _("撤回"),
+            lambda _form: actions.withdraw_method(**how),
+            offered=shown,
+            icon="eye-off",
+            note=_("不再公开。别处已经借鉴的不受影响。"),
+        )
+    return offered
+
+
+@declare_page_access(verb=WRITE, post=True)
+def show_method_record(request: Request, number: str) -> HttpResponse:
+    """Show the staff page of a working method."""
+    row = get_method_or_404(request, number, "desk")
+    offered = _build_method_actions(request.viewer, row)
+    links = [
+        Link(_("预览公开页面"), reverse("press:method", args=[number]), "eye"),
+        Link(_("打印"), reverse("press:method_pdf", args=[number]), "printer"),
+    ]
+    # A copied method should say why it was changed before it is published.
+    next_step = (
+        "show" if "show" in offered and offered["show"].offered and not (row.copied and not row.card.why) else "edit"
+    )
+    return serve_record(request, _build_method_record(row), offered, next_step=next_step, links=links)
+
+
+@declare_page_access(verb=WRITE, get=False, post=True)
+def adopt_method(request: Request, number: str) -> HttpResponse:
+    """Copy another place's working method to one of the viewer's places."""
+    viewer = request.viewer
+    form = TargetPlaceForm(request.POST, places=list_permitted_places(viewer, WRITE))
+    if not form.is_valid():
+        messages.error(request, _("请选学到哪里。"))
+        return redirect("press:method", number)
+    with refusal_as_message(request):
+        row = actions.copy_method(number=number, place=form.cleaned_data["place"], by=viewer, now=timezone.now())
+        messages.success(request, _("学过来了。改成适合这里的，写上为什么改，再给大家看。"))
+        return redirect("press:method_desk", row.thread.number)
+    return redirect("press:method", number)
+
+
+@declare_page_access(verb=PUBLISH, post=True)
+def serve_method_action(request: Request, number: str, what: str) -> HttpResponse:
+    """Serve one action of a working method's staff page at its own URL."""
+    row = get_method_or_404(request, number, "desk")
+    if (action := _build_method_actions(request.viewer, row).get(what)) is None:
+        raise Http404
+    return serve_action(request, _build_method_record(row), action)

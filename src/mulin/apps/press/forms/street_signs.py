@@ -1,0 +1,68 @@
+"""The form of a new street sign."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django import forms
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.press.models import SignKind
+from mulin.core.forms.fields import TokenField
+from mulin.core.places.geometry import parse_degrees
+from mulin.core.places.models import Place
+from mulin.core.places.queries import geocode_address
+from mulin.core.web.submit import refusal_as_form_error
+
+HEADING_LABELS = {
+    0: _("朝北看"),
+    45: _("朝东北看"),
+    90: _("朝东看"),
+    135: _("朝东南看"),
+    180: _("朝南看"),
+    225: _("朝西南看"),
+    270: _("朝西看"),
+    315: _("朝西北看"),
+}
+
+
+class SignForm(forms.Form):
+    """The form for a street sign: its kind, position, the reader's heading and its destinations."""
+
+    key = TokenField(required=False)
+    kind = forms.ChoiceField(label=_("类别"), choices=SignKind.choices, widget=forms.RadioSelect)
+    community: forms.ModelChoiceField[Place] = forms.ModelChoiceField(
+        label=_("社区或村"), queryset=None, to_field_name="code", empty_label=None
+    )
+    name = forms.CharField(label=_("安装位置"), max_length=40, help_text=_("比如：北门口；桂花路和沿河路口"))
+    at = forms.CharField(
+        label=_("在哪幢楼旁边"), max_length=60, help_text=_("写楼号，像 3；也可以写经度和纬度，像 120.0101,30.0102")
+    )
+    heading = forms.TypedChoiceField(
+        label=_("看牌子的人朝哪边看"),
+        choices=list(HEADING_LABELS.items()),
+        coerce=int,
+        help_text=_("箭头和地图都按这个方向画"),
+    )
+    needs = forms.MultipleChoiceField(label=_("指向的设施"), widget=forms.CheckboxSelectMultiple)
+
+    def __init__(self, *args: Any, communities: Any, needs: list[tuple[str, str]], **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["community"].queryset = communities  # type: ignore[attr-defined]
+        self.fields["needs"].choices = needs  # type: ignore[attr-defined]
+
+    def clean(self) -> dict[str, Any]:
+        """Resolve the typed building number or coordinates to a point."""
+        data: dict[str, Any] = super().clean() or {}
+        home, at = data.get("community"), data.get("at", "")
+        if home and at:
+            with refusal_as_form_error(self, "at"):
+                data["point"] = _parse_sign_position(home, at)
+        return data
+
+
+def _parse_sign_position(home: Place, at: str) -> tuple[int, int]:
+    parts = at.replace("，", ",").split(",")
+    if len(parts) == 2:
+        return parse_degrees(parts[0], 180), parse_degrees(parts[1], 90)
+    return geocode_address(home.path, at)

@@ -1,0 +1,68 @@
+"""The model of working methods (工作法): cards that other communities or installations can copy."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import uuid
+
+from django.db import models
+
+from mulin.apps.press.rules import working_method_file
+from mulin.apps.press.rules import working_methods as rules
+from mulin.core.places.queries import find_subdistrict
+
+
+class Method(models.Model):
+    """A working method with a register number; `content` is canonical JSON of `rules.working_methods.MethodCard`.
+
+    `uuid` is the same in every installation. `copied` is the source card as it was on the day of copying.
+    For an imported method `home` names the place it belongs to and `brought` holds the figures that came
+    with it; both are empty for a local one.
+    """
+
+    uuid = models.UUIDField(unique=True, default=uuid.uuid4)
+    thread = models.OneToOneField("records.Thread", on_delete=models.PROTECT, related_name="method")
+    place = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="+")
+    place_path = models.CharField(max_length=120, db_index=True)
+    came_from = models.ForeignKey("self", on_delete=models.PROTECT, null=True, blank=True, related_name="copies")
+    content = models.TextField()
+    copied = models.TextField(blank=True)
+    revision = models.PositiveSmallIntegerField(default=1)
+    state = models.CharField(max_length=10, choices=list(rules.STATES.items()), default=rules.DRAFT)
+    home = models.CharField(max_length=120, blank=True)
+    brought = models.TextField(blank=True)
+
+    def __str__(self) -> str:
+        return self.card.title
+
+    @property
+    def card(self) -> rules.MethodCard:
+        """Return the method's content as a card."""
+        return rules.parse_method_card(json.loads(self.content))
+
+    @property
+    def original(self) -> rules.MethodCard | None:
+        """Return the source card as it was when copied, or None if the method is no copy."""
+        return rules.parse_method_card(json.loads(self.copied)) if self.copied else None
+
+    @property
+    def figures(self) -> tuple[working_method_file.ExportedFigure, ...]:
+        """Return the figures that came with an imported method."""
+        return tuple(working_method_file.ExportedFigure(**one) for one in json.loads(self.brought or "[]"))
+
+    @property
+    def whose(self) -> str:
+        """Return the name of the community or outside place that the method belongs to."""
+        return self.home or self.place.title
+
+    @property
+    def digest(self) -> str:
+        """Return the SHA-256 of the method's content, as recorded in its register entries."""
+        return hashlib.sha256(self.content.encode()).hexdigest()
+
+    @property
+    def address(self) -> str:
+        """Return the owner's name for other installations, with the sub-district's name before it."""
+        whole = find_subdistrict()
+        return self.home or (whole.name if whole and whole.pk != self.place_id else "") + self.place.name

@@ -1,0 +1,120 @@
+"""An article prepared for display, with its photos and current live figures."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date, datetime
+
+from django.core.cache import cache
+from django.db.models import Count as Many
+from django.db.models import QuerySet
+from django.utils import translation
+
+from mulin.apps.press.models import Article, Kind, Photo, Revision
+from mulin.apps.press.queries.articles import list_published_articles
+from mulin.apps.press.rules.article_markup import MarkupVocabulary
+from mulin.apps.press.rules.blocks import BLOCK_TYPE_NAMES, Block, LiveFigure, Picture
+from mulin.core.places.models import Kind as PlaceKind
+from mulin.core.places.models import Place
+from mulin.core.places.queries import COMMUNITIES, get_community_title
+from mulin.core.records import figures
+
+FIGURE_CACHE_SECONDS, MAX_SECTIONS, MAX_RELATED_ARTICLES = 60, 12, 3
+
+
+@dataclass(frozen=True)
+class ComputedFigure:
+    """A live figure ready for display; `number` is None if it covers too few people or no longer exists."""
+
+    key: str
+    title: str
+    number: int | None
+    place: str
+    path: str
+    since: date
+    until: date
+
+
+@dataclass(frozen=True)
+class DisplayBlock:
+    """An article block with the photo or figure needed to display it."""
+
+    kind: str
+    block: Block
+    photo: Photo | None = None
+    counted: ComputedFigure | None = None
+
+
+def compute_live_figure(block: LiveFigure) -> ComputedFigure:
+    """Compute the figure that an article block refers to, cached for a minute."""
+    figure, (since, until) = figures.find_quotable_figure(block.figure), block.days
+    key = f"mulin.press.{block.figure}.{block.place}.{block.since}.{block.until}"
+    number = (
+        cache.get_or_set(key, lambda: figure.ask(block.place, since, until), FIGURE_CACHE_SECONDS) if figure else None
+    )
+    return ComputedFigure(
+        key=block.figure,
+        title=str(figure.title) if figure else block.figure,
+        number=number,
+        place=get_community_title(block.place),
+        path=block.place,
+        since=since,
+        until=until,
+    )
+
+
+def build_display_blocks(article: Article) -> list[DisplayBlock]:
+    """Return an article's blocks ready for display, skipping photos that were removed."""
+    photos = {photo.number: photo for photo in article.photos.select_related("file")}
+    found = []
+    for block in article.parts:
+        if isinstance(block, Picture):
+            found += [DisplayBlock("photo", block, photo=photos[block.photo])] if block.photo in photos else []
+        else:
+            counted = compute_live_figure(block) if isinstance(block, LiveFigure) else None
+            found.append(DisplayBlock(BLOCK_TYPE_NAMES[type(block)], block, counted=counted))
+    return found
+
+
+def list_article_corrections(article: Article) -> QuerySet[Revision]:
+    """Return the corrections made to an article after publication, newest first."""
+    return article.revisions.exclude(correction="").order_by("-number")
+
+
+def build_markup_vocabulary(here: str) -> MarkupVocabulary:
+    """Return the Chinese names of the figures and places that article markup may refer to."""
+    rows: Sequence[tuple[str, str]] = Place.objects.filter(kind__in=[PlaceKind.STREET, *COMMUNITIES]).values_list(
+        "name", "path"
+    )  # type: ignore[assignment]
+    with translation.override("zh-hans"):
+        named = {str(figure.title): figure.key for figure in figures.list_quotable_figures()}
+    return MarkupVocabulary(named, dict(rows), here)
+
+
+def list_top_sections(rows: QuerySet[Article]) -> list[str]:
+    """Return the sections that some articles belong to, the fullest first."""
+    named = dict(rows.exclude(section="").order_by().values_list("section").annotate(n=Many("pk")))
+    return sorted(named, key=lambda section: (-named[section], section))[:MAX_SECTIONS]
+
+
+def list_related_articles(article: Article, now: datetime) -> QuerySet[Article]:
+    """Return the latest other articles of the same place as an article."""
+    rows = list_published_articles(article.place_path, now, kinds=[Kind.STORY, Kind.LETTER, Kind.PRAISE], above=True)
+    return rows.exclude(pk=article.pk)[:MAX_RELATED_ARTICLES]
+
+
+def build_text_only_blocks(article: Article) -> list[DisplayBlock]:
+    """Return an article's blocks without photos and figures, which needs no database query."""
+    return [
+        DisplayBlock(BLOCK_TYPE_NAMES[type(block)], block)
+        for block in article.parts
+        if not isinstance(block, Picture | LiveFigure)
+    ]
+
+
+def get_first_photos(articles: Sequence[Article]) -> dict[int, Photo]:
+    """Return the first photo shown in each article, keyed by the article's id."""
+    wanted = {row.pk: next((block.photo for block in row.parts if isinstance(block, Picture)), 0) for row in articles}
+    rows = Photo.objects.filter(article__in=[key for key, number in wanted.items() if number]).select_related("file")
+    return {row.article_id: row for row in rows if row.article_id and row.number == wanted[row.article_id]}

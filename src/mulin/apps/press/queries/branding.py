@@ -1,0 +1,74 @@
+"""Reading a community's logo and colours."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from mulin.apps.press.models import Identity
+from mulin.core.places.models import Facility, Kind, Place
+from mulin.core.places.opening_hours import describe_opening_hours
+from mulin.core.places.opening_hours_parser import parse_opening_hours
+from mulin.core.places.queries import COMMUNITIES, choose_duty_phone, find_subdistrict
+from mulin.core.places.walking_network import build_in_force_filter
+from mulin.core.records.days import to_local_date
+from mulin.core.records.models import Attachment
+from mulin.engines import identity
+
+DEFAULT_HUE_AND_MOTIF = (178, "roofs")  # the green and the roofs of Mulin itself, until a community has chosen
+INDOOR_NEEDS = ("service", "library", "activity", "canteen", "clinic")  # places of the community that have a door
+MAX_DOOR_PLATES = 8
+HOME_PHOTO = "home_photo"  # the role of its attachment
+
+
+def find_community_by_code(code: str) -> Place | None:
+    return Place.objects.filter(kind__in=COMMUNITIES, code=code).first()
+
+
+def find_chosen_logo(place: Place) -> Identity | None:
+    """Return the logo a community has chosen, or None."""
+    return Identity.objects.filter(place=place).first()
+
+
+def find_home_photo(path: str) -> Attachment | None:
+    """Return the home page photo of the community or sub-district with a path, or None."""
+    return Attachment.objects.filter(thread__kind="face", thread__place_path=path, role=HOME_PHOTO).first()
+
+
+def build_default_logo(place: Place) -> identity.Face:
+    """Build the logo of a community that has not chosen one."""
+    return identity.Face(place.name[: identity.LONGEST], place.name_en[: identity.LONGEST_EN], *DEFAULT_HUE_AND_MOTIF)
+
+
+def get_community_logo(place: Place) -> identity.Face:
+    """Return a community's chosen logo, or the default one."""
+    row = find_chosen_logo(place)
+    return row.face if row else build_default_logo(place)
+
+
+def build_contact_details(place: Place, link: str = "") -> identity.Contact:
+    """Build a community's contact details for print: duty phone, sub-district and link."""
+    whole = find_subdistrict()
+    return identity.Contact(choose_duty_phone(place, whole), whole.name if whole else "", link)
+
+
+def get_notice_board_heading(place: Place) -> str:
+    """Return the heading of a notice board, which differs for a village and an urban community."""
+    return "党务公开 · 村务公开 · 财务公开" if place.kind == Kind.VILLAGE else "党务公开 · 居务公开 · 财务公开"
+
+
+def list_door_plates(place: Place, now: datetime) -> list[identity.Room]:
+    """Return the door plate data of a community's indoor facilities."""
+    rows = Facility.objects.filter(
+        build_in_force_filter(to_local_date(now)), place_path=place.path, need__in=INDOOR_NEEDS
+    )
+    found = sorted(rows, key=lambda row: (INDOOR_NEEDS.index(row.need), row.pk))[:MAX_DOOR_PLATES]
+    return [
+        identity.Room(
+            row.name,
+            row.name_en,
+            row.need,
+            describe_opening_hours(parse_opening_hours(row.hours)) if row.hours else "",
+            row.phone,
+        )
+        for row in found
+    ]

@@ -1,0 +1,123 @@
+"""Computing a street sign's arrows and walking times with `engines.reach` on the map of `core.places`."""
+
+from __future__ import annotations
+
+import uuid
+from collections.abc import Sequence
+from datetime import datetime
+from typing import NamedTuple
+
+import numpy as np
+from django.db.models import QuerySet
+
+from mulin.apps.press.models import Sign, SignState
+from mulin.apps.press.rules.street_signs import MAX_ARROWS, MAX_WALK_MINUTES, Arrow, describe_outdated_arrows
+from mulin.core.places.models import StepFree
+from mulin.core.places.walking_network import WalkingMap, load_walking_map
+from mulin.engines import identity, reach
+
+OLD, WHEELS = "old", "wheelchair"
+DEFAULT_DESTINATIONS = (
+    "service",
+    "clinic",
+    "market",
+    "canteen",
+    "library",
+    "toilet",
+    "bus",
+)  # what a new sign points to
+
+
+class SignPosition(NamedTuple):
+    """A sign's coordinates and the direction its reader faces."""
+
+    lon_e7: int
+    lat_e7: int
+    heading: int
+
+
+class OutdatedSign(NamedTuple):
+    """An installed sign with the reasons it is outdated."""
+
+    sign: Sign
+    reasons: list[str]
+
+
+def _compute_nearest_facilities(known: WalkingMap, pace: str) -> tuple[reach.Reach, dict[str, list[int]]]:
+    """Compute the nearest facility of every need at one pace, cached for each map version."""
+
+    def made() -> tuple[reach.Reach, dict[str, list[int]]]:
+        walker = reach.walkers()[pace]
+        numbers: dict[str, list[int]] = {need.code: [] for need in known.needs}
+        for number, facility in enumerate(known.facilities):
+            if facility.need in numbers and not (walker.wheels and facility.step_free == StepFree.NO):
+                numbers[facility.need].append(number)
+        places = {code: known.places.take(np.array(those, np.int64)) for code, those in numbers.items()}
+        return reach.nearest(reach.costs(known.net, walker), places, MAX_WALK_MINUTES * 60), numbers
+
+    return known.memoize(("sign", pace), made)
+
+
+def _compute_arrow_direction(known: WalkingMap, route: reach.Route, heading: int) -> int | None:
+    lon7, lat7 = (np.array(axis, np.int64) for axis in zip(*route.points, strict=True))
+    towards = identity.bearing([(float(x), float(y)) for x, y in known.net.project(lon7, lat7).tolist()])
+    return None if towards is None else identity.turn(towards, heading)
+
+
+def _assess_step_free_route(known: WalkingMap, door: reach.Snap, need: str, number: int, turn: int) -> str:
+    """Return "yes" if a wheelchair can follow the arrow to the facility, "no" if not, "" if unknown."""
+    rolling, numbers = _compute_nearest_facilities(known, WHEELS)
+    route = reach.explain(rolling, door, need)
+    same = route.facility >= 0 and numbers[need][route.facility] == number
+    if (
+        same
+        and known.facilities[number].step_free == StepFree.YES
+        and _compute_arrow_direction(known, route, 0) == turn
+    ):
+        return "yes"
+    return "no" if known.facilities[number].step_free == StepFree.NO else ""
+
+
+def compute_sign_arrows(known: WalkingMap, spot: SignPosition, needs: Sequence[str]) -> tuple[Arrow, ...]:
+    """Compute arrows to the nearest facility of each need within twenty minutes at an older person's pace."""
+    door = reach.snap(known.net, [spot.lon_e7], [spot.lat_e7])
+    walking, numbers = _compute_nearest_facilities(known, OLD)
+    found = []
+    for need in needs:
+        route = reach.explain(walking, door, need) if need in numbers else None
+        if route is None or route.facility < 0:
+            continue
+        number = numbers[need][route.facility]
+        facility, straight = known.facilities[number], _compute_arrow_direction(known, route, 0)
+        if straight is None:
+            continue  # it is here
+        free = "no" if route.stairs_m else _assess_step_free_route(known, door, need, number, straight)
+        towards = _compute_arrow_direction(known, route, spot.heading)
+        minutes = max(1, -(-route.seconds // 60))
+        found.append(Arrow(str(facility.uuid), need, facility.name, facility.name_en, towards or 0, minutes, free))
+    return tuple(found[:MAX_ARROWS])
+
+
+def compute_current_arrows(known: WalkingMap, sign: Sign) -> tuple[Arrow, ...]:
+    """Compute the arrows an existing sign would have if it were made today."""
+    return compute_sign_arrows(known, SignPosition(sign.lon_e7, sign.lat_e7, sign.heading), sign.needs.split())
+
+
+def list_outdated_signs(rows: QuerySet[Sign], now: datetime) -> list[OutdatedSign]:
+    """Return the installed signs whose arrows are no longer correct.
+
+    Only signs made on an older map version are recomputed, each once per version.
+    """
+    known = load_walking_map(now)
+    if known is None:
+        return []
+    old = rows.filter(state=SignState.STANDING).exclude(network=known.version).order_by("place_path", "pk")
+    found: dict[uuid.UUID, tuple[str, tuple[Arrow, ...]]] = known.memoize("signs", dict)
+    wrongs = []
+    for sign in old:
+        asked = f"{sign.heading} {sign.needs}"
+        if sign.uuid not in found or found[sign.uuid][0] != asked:
+            found[sign.uuid] = asked, compute_current_arrows(known, sign)
+        if reasons := describe_outdated_arrows(sign.printed, found[sign.uuid][1]):
+            wrongs.append(OutdatedSign(sign, reasons))
+    return wrongs

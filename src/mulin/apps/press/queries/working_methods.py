@@ -1,0 +1,158 @@
+"""Queries of working methods (工作法), with their live figures, originals and copies."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from datetime import date, timedelta
+
+from django.core.cache import cache
+from django.db.models import QuerySet
+from django.utils import translation
+from django.utils.functional import Promise
+
+from mulin.apps.press.models import Method
+from mulin.apps.press.rules import working_method_file
+from mulin.apps.press.rules import working_methods as rules
+from mulin.apps.press.rules.working_method_file import MAX_CARDS, ExportedMethod
+from mulin.apps.press.rules.working_methods import ComparisonRow
+from mulin.core import gate
+from mulin.core.gate import ANONYMOUS, Viewer
+from mulin.core.records import figures
+
+A_YEAR, A_DAY = timedelta(days=365), timedelta(days=1)
+FIGURE_CACHE_SECONDS = 3600
+RELATED_FIELDS = ("thread", "place")
+
+
+def get_figure_period(today: date) -> tuple[date, date]:
+    """Return the 365 days up to yesterday, the period used for all methods so that results compare."""
+    return today - A_YEAR, today - A_DAY
+
+
+def list_published_methods(viewer: Viewer = ANONYMOUS) -> QuerySet[Method]:
+    """Return all published working methods, oldest first."""
+    return gate.filter_visible(Method.objects.select_related(*RELATED_FIELDS), viewer, "list").order_by("pk")
+
+
+def order_methods_as_tree(methods: Iterable[Method]) -> list[tuple[int, Method]]:
+    """Return working methods with their depth, each after the one it was copied from."""
+    known = {str(row.pk): row for row in methods}
+    tree = rules.flatten_copy_tree({name: str(row.came_from_id or "") for name, row in known.items()})
+    return [(depth, known[name]) for depth, name in tree]
+
+
+def group_methods_by_family(methods: Iterable[Method]) -> list[list[tuple[int, Method]]]:
+    """Return one tree for each original working method and its copies."""
+    found: list[list[tuple[int, Method]]] = []
+    for depth, row in order_methods_as_tree(methods):
+        if not depth:
+            found.append([])
+        found[-1].append((depth, row))
+    return found
+
+
+def list_related_methods(method: Method) -> list[tuple[int, Method]]:
+    """Return the tree of published originals and copies that a working method belongs to."""
+    tree = order_methods_as_tree(list_published_methods())
+    if all(row.pk != method.pk for _depth, row in tree):
+        return []
+    start = end = next(place for place, (_depth, row) in enumerate(tree) if row.pk == method.pk)
+    while tree[start][0]:
+        start -= 1
+    end += 1
+    while end < len(tree) and tree[end][0]:
+        end += 1
+    return tree[start:end]
+
+
+@dataclass(frozen=True)
+class MethodFigure:
+    """A figure shown with a working method; `value` is empty where it would count too few people."""
+
+    key: str
+    title: str | Promise
+    value: str
+    until: date
+
+
+def _compute_cached_figure(figure: figures.QuotableFigure, place: str, today: date) -> int | None:
+    """Compute a figure for a place over the last year, cached for an hour."""
+    since, until = get_figure_period(today)
+    key = f"mulin.method.{figure.key}.{place}.{until}"
+    known: tuple[int | None] | None = cache.get(key)
+    if known is None:
+        # Wrapped in a tuple, so that a cached None is not mistaken for a cache miss.
+        known = (figure.ask(place, since, until),)
+        cache.set(key, known, FIGURE_CACHE_SECONDS)
+    return known[0]
+
+
+def list_method_figures(method: Method, today: date, keys: Sequence[str] | None = None) -> list[MethodFigure]:
+    """Return a method's figures: computed now for a local method, as imported for an outside one."""
+    if method.home:
+        return [MethodFigure(one.key, one.name, one.value, date.fromisoformat(one.day)) for one in method.figures]
+    found = []
+    for key in method.card.figures if keys is None else keys:
+        figure = figures.find_quotable_figure(key)
+        if figure is not None:
+            number = _compute_cached_figure(figure, method.place_path, today)
+            found.append(
+                MethodFigure(key, figure.title, "" if number is None else str(number), get_figure_period(today)[1])
+            )
+    return found
+
+
+@dataclass(frozen=True)
+class ResultsTable:
+    """A table that compares a working method's figures across the places that use it."""
+
+    titles: list[str | Promise]
+    rows: list[tuple[Method, list[str | None]]]
+
+
+def build_results_table(methods: Sequence[Method], today: date) -> ResultsTable:
+    """Tabulate the same figures for related methods, with None where a place does not count one."""
+    keys = list(dict.fromkeys(key for row in methods for key in row.card.figures))
+    by_card = [(row, {one.key: one for one in list_method_figures(row, today, keys)}) for row in methods]
+    titles = {one.key: one.title for _row, known in reversed(by_card) for one in known.values()}
+    keys = [key for key in keys if key in titles]
+    rows = [(row, [known[key].value if key in known else None for key in keys]) for row, known in by_card]
+    return ResultsTable([titles[key] for key in keys], rows)
+
+
+def list_changes_from_original(method: Method) -> list[ComparisonRow]:
+    """Return what a copied working method changed from its original; empty if it is no copy."""
+    original = method.original
+    return [one for one in rules.compare_method_cards(original, method.card) if not one.same] if original else []
+
+
+def export_method_file(method: Method, today: date) -> bytes:
+    """Export a working method and its published ancestors as a file for another installation."""
+    line, known = [method], {row.pk: row for row in list_published_methods()}
+    while (above := known.get(line[-1].came_from_id or 0)) and len(line) < MAX_CARDS:
+        line.append(above)
+    with translation.override("zh-hans"):
+        sent = [_build_exported_method(row, after, today) for row, after in zip(line, [*line[1:], None], strict=True)]
+    return working_method_file.dump_method_file(sent, made=today)
+
+
+def _build_exported_method(row: Method, above: Method | None, today: date) -> ExportedMethod:
+    return ExportedMethod(
+        uuid=str(row.uuid),
+        revision=row.revision,
+        came_from=str(above.uuid) if above else "",
+        home=row.address,
+        card=row.card,
+        copied=row.original,
+        figures=tuple(
+            working_method_file.ExportedFigure(one.key, str(one.title), one.value, one.until.isoformat())
+            for one in list_method_figures(row, today)
+        ),
+    )
+
+
+def list_editable_methods(viewer: Viewer) -> QuerySet[Method]:
+    """Return the working methods of the places the viewer writes for, most recently changed first."""
+    rows = gate.filter_visible(Method.objects.select_related(*RELATED_FIELDS), viewer, "desk")
+    return rows.order_by("-thread__changed_at")

@@ -1,0 +1,140 @@
+"""The markup of the article editor: one paragraph a line, and a tag in 【】 before any other block.
+
+    三幢的灯坏了两个月。
+    【小标题】谁去换的
+    · 物业买了灯
+    · 邻居扶了梯子
+    【引语】我晚上敢下楼了。——王奶奶
+    【照片1】灯亮了
+    【数字】反映人说解决了的事，桂花新村社区，2026-11-01 到 2026-11-30
+    【时间】星期三下午两点
+
+It is how one writes a notice by hand; it survives being pasted from anywhere, and two versions of it can be compared.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from datetime import date
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.press.rules.blocks import Block, Facts, Heading, LiveFigure, Paragraph, Picture, Points, Quote
+from mulin.core import parsing
+from mulin.core.refusals import Refusal
+
+MARKED = re.compile(r"【\s*([^【】]{1,12}?)\s*】\s*(.*)")
+POINT = re.compile(r"(?:[·•●]|[-*]\s)\s*(.+)")
+PHOTO = re.compile(r"照片\s*(\d{1,3})")
+DAY = re.compile(r"\d{4}\s*[-年./]\s*\d{1,2}\s*[-月./]\s*\d{1,2}日?")  # finds one; `typed` reads it
+HEADING, QUOTE, FIGURE, SAID_BY = "小标题", "引语", "数字", "——"
+FIRST_YEAR, LAST_YEAR = 2000, 2100
+MAX_FACT_LENGTH = 80  # characters behind a mark of one's own; what is longer is a paragraph that begins so
+
+
+@dataclass(frozen=True)
+class MarkupVocabulary:
+    """The names article markup may use: figures by title, places by name, and the default place."""
+
+    figures: Mapping[str, str]
+    places: Mapping[str, str]
+    here: str
+
+
+def _parse_dates(text: str) -> list[date]:
+    try:
+        return [parsing.parse_typed_date(written) for written in DAY.findall(text)]
+    except Refusal:
+        return []
+
+
+def _parse_figure_block(text: str, known: MarkupVocabulary) -> LiveFigure:
+    days = _parse_dates(text)
+    named = max((title for title in known.figures if title in text), key=len, default="")
+    if not named:
+        raise Refusal(
+            _("不知道要写哪个数字：“%(text)s”。可以写：%(all)s。")
+            % {"text": text[:40], "all": "、".join(known.figures)}
+        )
+    if len(days) != 2 or not FIRST_YEAR <= days[0].year <= days[1].year < LAST_YEAR or days[0] > days[1]:
+        raise Refusal(_("“%(text)s”要写明从哪天到哪天，像 2026-11-01 到 2026-11-30。") % {"text": text[:40]})
+    where = max((name for name in known.places if name in text.replace(named, "")), key=len, default="")
+    since, until = (day.isoformat() for day in days)
+    return LiveFigure(known.figures[named], known.places.get(where, known.here), since, until)
+
+
+def _parse_markup_line(line: str, known: MarkupVocabulary) -> Block:
+    marked = MARKED.fullmatch(line)
+    if marked is None:
+        point = POINT.fullmatch(line)
+        return Points((point[1],)) if point else Paragraph(line)
+    mark, text = marked[1], marked[2]
+    photo = PHOTO.fullmatch(mark)
+    if photo:
+        return Picture(int(photo[1]), text)
+    if mark == FIGURE:
+        return _parse_figure_block(text, known)
+    if mark == HEADING or not text:
+        return Heading(text or mark)
+    if mark == QUOTE:
+        said, _dash, by = text.rpartition(SAID_BY)
+        return Quote(said.strip(), by.strip()) if said.strip() and by.strip() else Quote(text)
+    return Facts(((mark, text),)) if len(text) <= MAX_FACT_LENGTH else Paragraph(line)
+
+
+def _merge_adjacent_lists(blocks: Iterable[Block]) -> Iterator[Block]:
+    """Merge consecutive bullet points, and consecutive facts, into one block each."""
+    last: Block | None = None
+    for block in blocks:
+        match last, block:
+            case Points(before), Points(items):
+                last = Points((*before, *items))
+            case Facts(above), Facts(rows):
+                last = Facts((*above, *rows))
+            case _:
+                if last is not None:
+                    yield last
+                last = block
+    if last is not None:
+        yield last
+
+
+def parse_article_markup(text: str, known: MarkupVocabulary) -> tuple[Block, ...]:
+    r"""Parse the editor's markup into article blocks.
+
+    >>> parse_article_markup("　　灯亮了。\n\n· 一\n· 二\n【时间】周三", MarkupVocabulary({}, {}, ""))
+    (Paragraph(text='灯亮了。'), Points(items=('一', '二')), Facts(rows=(('时间', '周三'),)))
+    """
+    lines = (line.strip() for line in text.splitlines())
+    return tuple(_merge_adjacent_lists(_parse_markup_line(line, known) for line in lines if line))
+
+
+def _format_block_markup(block: Block, known: MarkupVocabulary) -> Iterator[str]:
+    match block:
+        case Paragraph(text):
+            yield text
+        case Heading(text):
+            yield f"【{HEADING}】{text}"
+        case Quote(text, by):
+            yield f"【{QUOTE}】{text}{SAID_BY + by if by else ''}"
+        case Points(items):
+            yield from (f"· {item}" for item in items)
+        case Picture(photo, caption):
+            yield f"【照片{photo}】{caption}"
+        case Facts(rows):
+            yield from (f"【{name}】{value}" for name, value in rows)
+        case LiveFigure(key, place, since, until):
+            figure = next((title for title, one in known.figures.items() if one == key), key)
+            where = next((name for name, path in known.places.items() if path == place), "")
+            yield f"【{FIGURE}】{figure}，{where + '，' if where else ''}{since} 到 {until}"
+
+
+def format_article_markup(blocks: Iterable[Block], known: MarkupVocabulary) -> str:
+    r"""Format article blocks as the editor's markup.
+
+    >>> format_article_markup([Heading("谁去的"), Quote("灯亮了。", "王奶奶")], MarkupVocabulary({}, {}, ""))
+    '【小标题】谁去的\n【引语】灯亮了。——王奶奶'
+    """
+    return "\n".join(line for block in blocks for line in _format_block_markup(block, known))

@@ -1,0 +1,250 @@
+"""Turning the news that apps offer into an issue's pieces; the editors' changes take precedence.
+
+A composed issue is stored as canonical JSON, page by page. Print, the read-aloud script and the web
+edition are all made from it, so no edition differs from the paper.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import asdict, dataclass, replace
+from typing import Any
+
+from mulin import canon
+from mulin.core.publications import news
+from mulin.engines import typeset
+from mulin.engines.typeset import newspaper
+from mulin.engines.typeset.newspaper import Story
+
+HEADING = "# "  # begins a line that is a heading
+SECTION_MIN_WEIGHT, QR_CODE_WEIGHT, LEAD_WEIGHT = (
+    7,
+    8,
+    10,
+)  # the first piece of the paper; from this weight on, and where it must be, a QR code
+CHECK_CODE_KEY = "heads"  # key of the piece that carries the check code
+CAPTION = 120
+PAGES = (1, 2, 4, 8)
+TITLE, DECK, BYLINE = 120, 120, 60
+
+
+@dataclass(frozen=True)
+class PiecePhoto:
+    """The photo of a newspaper piece: file, alternative text, caption, photographer and crop focus."""
+
+    file: str
+    alt: str
+    caption: str
+    credit: str = ""
+    focus: tuple[int, int] = (50, 40)
+
+
+@dataclass(frozen=True, kw_only=True)
+class ComposedPiece:
+    """A newspaper piece ready for layout; `page` is 0 until it is placed."""
+
+    key: str
+    section: str
+    title: str
+    text: tuple[str, ...]
+    deck: str = ""
+    byline: str = ""
+    weight: int = 5
+    must: bool = False
+    number: str = ""
+    link: str = ""
+    photo: PiecePhoto | None = None
+    table: news.StoryTable | None = None
+    page: int = 0
+
+    @property
+    def heading(self) -> str:
+        """Return the piece's title on one line."""
+        return self.title.replace("\n", "")
+
+    @property
+    def blocks(self) -> list[tuple[bool, str]]:
+        """Return each paragraph of the piece as (is a heading, text)."""
+        return [(text.startswith(HEADING), text.removeprefix(HEADING)) for text in self.text]
+
+
+@dataclass(frozen=True, kw_only=True)
+class PieceEdit:
+    """An editor's changes to a newspaper piece; empty fields leave it as offered, `page` pins it."""
+
+    title: str = ""
+    deck: str = ""
+    text: str = ""
+    weight: int | None = None
+    must: bool = False
+    page: int | None = None
+    out: bool = False
+    no_photo: bool = False
+
+
+def split_paragraphs(text: str) -> tuple[str, ...]:
+    r"""Split typed text into stripped, non-empty paragraphs.
+
+    >>> split_paragraphs("灯亮了。\n\n# 后来\n 又灭了。")
+    ('灯亮了。', '# 后来', '又灭了。')
+    """
+    return tuple(line.strip() for line in text.splitlines() if line.strip())
+
+
+def format_photo_caption(text: str, names: str) -> str:
+    """Format a photo's caption with the names of those shown; the description is shortened first.
+
+    >>> format_photo_caption("灯亮了", "王桂芳、李志强")
+    '灯亮了（照片上：王桂芳、李志强）'
+    """
+    named = f"（照片上：{names}）" if names else ""
+    return text[: CAPTION - len(named)] + named if len(named) <= CAPTION else named[: CAPTION - 2] + "…）"
+
+
+def apply_piece_edit(
+    piece: news.Story, edit: PieceEdit, *, byline: str = "", photo: PiecePhoto | None = None
+) -> ComposedPiece:
+    """Apply an editor's changes to an offered newspaper piece."""
+    return ComposedPiece(
+        key=piece.key,
+        section=piece.section,
+        title=(edit.title or piece.title)[:TITLE],
+        deck=(edit.deck or piece.deck)[:DECK],
+        byline=byline[:BYLINE],
+        text=split_paragraphs(edit.text) or piece.text,
+        weight=edit.weight or piece.weight,
+        must=edit.must or piece.must,
+        number=piece.number,
+        link=piece.link,
+        photo=None if piece.table or edit.no_photo else photo,
+        table=piece.table,
+    )
+
+
+def boost_section_leaders(pieces: Sequence[news.Story]) -> list[news.Story]:
+    """Raise the weight of each section's top two pieces, so that no section is crowded out.
+
+    >>> letters = [news.Story(key=str(n), section="来信", title="谢谢", text=("好。",), weight=n) for n in (3, 5, 4)]
+    >>> [piece.weight for piece in boost_section_leaders(letters)]
+    [3, 7, 7]
+    """
+    sections: dict[str, list[news.Story]] = {}
+    for piece in sorted(pieces, key=lambda piece: -piece.weight):
+        sections.setdefault(piece.section, []).append(piece)
+    first = {piece.key for rows in sections.values() for piece in rows[:2]}
+    return [
+        replace(piece, weight=max(piece.weight, SECTION_MIN_WEIGHT)) if piece.key in first else piece
+        for piece in pieces
+    ]
+
+
+def _is_wanted_by_editor(edit: PieceEdit) -> bool:
+    """Return whether an editor required, pinned, weighted or rewrote a piece."""
+    return bool(edit.must or edit.page or edit.weight or edit.text)
+
+
+def drop_duplicate_stories(
+    pieces: Sequence[news.Story], edits: Mapping[str, PieceEdit]
+) -> tuple[list[news.Story], dict[str, str]]:
+    """Drop pieces that repeat a matter or meeting; also return the title that covers each dropped one.
+
+    An article that quotes the number goes first, unless it is less than half as long: then it only mentions it. Of
+    the rest the one goes first that tells more matters, then the heavier. What stays is as heavy as what it stands
+    for. Articles, and what an editor wants, are never held back.
+
+    >>> lamp = news.Story(key="matter:7", section="", title="灯", text=("修好了。",), number="GH-7", weight=8)
+    >>> story = news.Story(key="article:9", section="", title="灯亮了", text=("见 GH-7。",), number="GH-9")
+    >>> kept, again = drop_duplicate_stories([lamp, story], {})
+    >>> [(piece.key, piece.weight) for piece in kept], again
+    ([('article:9', 8)], {'matter:7': '灯亮了'})
+    """
+    edit = {piece.key: edits.get(piece.key, PieceEdit()) for piece in pieces}
+    there = [piece for piece in pieces if not edit[piece.key].out]
+    words = {piece.key: edit[piece.key].text or "".join(piece.text) for piece in there}
+    articles = [piece for piece in there if piece.key.startswith("article:")]
+    stories = [piece for piece in there if piece.key.startswith(("matter:", "meeting:"))]
+    stories.sort(
+        key=lambda piece: (not _is_wanted_by_editor(edit[piece.key]), -max(len(piece.about), 1), -piece.weight)
+    )
+    tellers: dict[str, news.Story] = {}
+    again, weights = {}, {piece.key: piece.weight for piece in pieces}
+    for piece in stories:
+        long_enough = [one for one in articles if 2 * len(words[one.key]) >= len(words[piece.key])]
+        numbers = piece.about or (piece.number,)
+        found = [
+            tellers.get(number)
+            or next((one for one in long_enough if number in words[one.key] or piece.number in words[one.key]), None)
+            for number in numbers
+        ]
+        if (first := found[0]) and all(found) and not _is_wanted_by_editor(edit[piece.key]):
+            again[piece.key] = (edit[first.key].title or first.title).replace("\n", "")
+            weights[first.key] = max(weights[first.key], piece.weight)
+        else:
+            tellers = dict.fromkeys(numbers, piece) | tellers
+    return [replace(piece, weight=weights[piece.key]) for piece in pieces if piece.key not in again], again
+
+
+def promote_lead_piece(pieces: Sequence[ComposedPiece]) -> list[ComposedPiece]:
+    """Choose the lead story, unless an editor did: the highest-weighted piece, favouring one with a photo."""
+    if not pieces or any(piece.weight >= LEAD_WEIGHT for piece in pieces):
+        return list(pieces)
+    first = max(pieces, key=lambda piece: (not piece.table, piece.weight + 2 * bool(piece.photo), len(piece.text)))
+    return [replace(piece, weight=LEAD_WEIGHT) if piece is first else piece for piece in pieces]
+
+
+def build_typesetter_story(piece: ComposedPiece, photos: Mapping[str, bytes], site: str) -> Story:
+    """Convert a piece to the typesetter's `Story`, leaving out a photo whose file is gone.
+
+    Raises
+    ------
+    BadSheet
+        Something in it cannot be printed; the message says what.
+    """
+    shot = piece.photo
+    data = photos.get(shot.file) if shot else None
+    table = piece.table
+    return Story(
+        key=piece.key,
+        title=piece.title,
+        deck=piece.deck,
+        byline=piece.byline,
+        section=piece.section,
+        text=[typeset.Heading(text) if head else typeset.Paragraph(text) for head, text in piece.blocks],
+        priority=piece.weight,
+        must=piece.must,
+        number=piece.number,
+        link=site + piece.link if piece.link and (piece.must or piece.weight >= QR_CODE_WEIGHT) else "",
+        photo=newspaper.Photo(data=data, alt=shot.alt, caption=shot.caption, credit=shot.credit, focus=shot.focus)
+        if shot and data
+        else None,
+        table=newspaper.Table([typeset.Column(*head) for head in table.heads], table.rows, table.tones)
+        if table
+        else None,
+    )
+
+
+def dump_pieces(pieces: Iterable[ComposedPiece]) -> str:
+    """Serialise an issue's pieces as canonical JSON.
+
+    >>> piece = ComposedPiece(key="a", section="", title="灯亮了", text=("好。",), photo=PiecePhoto("f", "灯", "灯"))
+    >>> load_pieces(dump_pieces([piece])) == [piece]
+    True
+    """
+    return canon.to_canonical_json([asdict(piece) for piece in pieces])
+
+
+def _convert_lists_to_tuples(value: Any) -> Any:
+    return tuple(map(_convert_lists_to_tuples, value)) if isinstance(value, list) else value
+
+
+def load_pieces(text: str) -> list[ComposedPiece]:
+    """Parse stored JSON into an issue's pieces."""
+    found = []
+    for said in json.loads(text or "[]"):
+        plain = {name: _convert_lists_to_tuples(value) for name, value in said.items() if not isinstance(value, dict)}
+        for name, kind in (("photo", PiecePhoto), ("table", news.StoryTable)):
+            if isinstance(said[name], dict):
+                plain[name] = kind(**{field: _convert_lists_to_tuples(value) for field, value in said[name].items()})
+        found.append(ComposedPiece(**plain))
+    return found

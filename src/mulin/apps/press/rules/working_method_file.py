@@ -1,0 +1,180 @@
+"""The exchange file for a working method (工作法) and its ancestors, validated before anything is stored."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import asdict, dataclass
+from datetime import date
+from itertools import pairwise
+from typing import Any
+from uuid import UUID
+
+from django.utils.translation import gettext as _
+
+from mulin import canon
+from mulin.apps.press.rules.working_methods import FIGURES, MethodCard, list_card_errors, parse_method_card
+from mulin.core.refusals import Refusal, require
+
+FORMAT, VERSION = "mulin.method", 1
+MAX_FILE_BYTES, MAX_CARDS, MAX_NAME_LENGTH = 512 * 1024, 20, 120  # bytes of a file, cards in it, characters of a name
+MAX_REPORTED_ERRORS = 6  # faults that are named at once
+_TEXTS = ("title", "problem", "people", "cost", "result", "why")
+
+
+@dataclass(frozen=True)
+class ExportedFigure:
+    """The value of a live figure when a method was exported."""
+
+    key: str
+    name: str
+    value: str
+    day: str
+
+
+@dataclass(frozen=True)
+class ExportedMethod:
+    """A working method in an exchange file; `uuid` is global and `came_from` is its original's UUID."""
+
+    uuid: str
+    revision: int
+    came_from: str
+    home: str
+    card: MethodCard
+    copied: MethodCard | None = None
+    figures: tuple[ExportedFigure, ...] = ()
+
+    def plain(self) -> dict[str, Any]:
+        """Return the method as the dictionary written to the file."""
+        return {
+            "uuid": self.uuid,
+            "revision": self.revision,
+            "came_from": self.came_from,
+            "home": self.home,
+            "card": self.card.plain(),
+            "copied": self.copied.plain() if self.copied else None,
+            "figures": [asdict(figure) for figure in self.figures],
+        }
+
+
+def dump_method_file(cards: Sequence[ExportedMethod], *, made: date) -> bytes:
+    """Serialise a working method, then its ancestors, as readable JSON with a check code."""
+    body = {"format": FORMAT, "version": VERSION, "made": made.isoformat(), "cards": [one.plain() for one in cards]}
+    whole = body | {"code": canon.compute_check_code(canon.to_canonical_json(body))}
+    return (json.dumps(whole, ensure_ascii=False, indent=1) + "\n").encode()
+
+
+def parse_method_file(data: bytes) -> list[ExportedMethod]:
+    """Validate an exchange file and return its working methods, the exported one first."""
+    whole = _load_checked_json(data)
+    found = list(_list_file_errors(whole["cards"]))
+    if found:
+        more = (
+            _("还有 %(n)s 处。") % {"n": len(found) - MAX_REPORTED_ERRORS} if len(found) > MAX_REPORTED_ERRORS else ""
+        )
+        raise Refusal(" ".join([_("这个文件不能用，什么也没有存。"), *found[:MAX_REPORTED_ERRORS], more]).strip())
+    return [_parse_exported_method(row) for row in whole["cards"]]
+
+
+def _load_checked_json(data: bytes) -> dict[str, Any]:
+    require(len(data) <= MAX_FILE_BYTES, _("文件太大了，不像是一张工作法。"))
+    try:
+        whole = json.loads(data.decode("utf-8-sig"))
+    except (ValueError, RecursionError) as error:
+        raise Refusal(_("这不是工作法的文件。请选从“存成文件”得到的那一个。")) from error
+    require(
+        isinstance(whole, dict) and whole.get("format") == FORMAT and isinstance(whole.get("version"), int),
+        _("这不是工作法的文件。请选从“存成文件”得到的那一个。"),
+    )
+    require(whole["version"] <= VERSION, _("这个文件是更新的版本做的，请先升级这里的睦邻，再读它。"))
+    code = whole.pop("code", "")
+    try:
+        fits = canon.compute_check_code(canon.to_canonical_json(whole)) == code
+    except (canon.NotCanonical, RecursionError):
+        fits = False
+    require(fits, _("这个文件在路上坏了，或者被人改过。请对方再发一次。"))
+    require(isinstance(whole.get("cards"), list) and 1 <= len(whole["cards"]) <= MAX_CARDS, _("这个文件里没有工作法。"))
+    return dict(whole)
+
+
+def _list_file_errors(rows: Sequence[Any]) -> Iterator[str]:
+    """Yield the errors in a file's methods, each with the method's position."""
+    for number, row in enumerate(rows, 1):
+        said = list(_list_row_errors(row))
+        yield from (_("第 %(n)s 张：%(what)s") % {"n": number, "what": what} for what in said)
+        if said and not _has_uuid_fields(row):
+            return
+    names = [row["uuid"] for row in rows]
+    if len(set(names)) < len(names):
+        yield _("同一张卡写了两遍。")
+    if any(row["came_from"] != below["uuid"] for row, below in pairwise(rows)) or rows[-1]["came_from"]:
+        yield _("从哪里学来的对不上。")
+
+
+def _has_uuid_fields(row: Any) -> bool:
+    return isinstance(row, dict) and isinstance(row.get("uuid"), str) and isinstance(row.get("came_from"), str)
+
+
+def _list_row_errors(row: Any) -> Iterator[str]:
+    if not _has_uuid_fields(row) or not _is_uuid(row["uuid"]):
+        yield _("没有编号。")
+        return
+    revision, home = row.get("revision"), row.get("home")
+    if isinstance(revision, bool) or not isinstance(revision, int) or not 1 <= revision < 2**15:
+        yield _("不知道是第几稿。")
+    if not isinstance(home, str) or not 0 < len(home) <= MAX_NAME_LENGTH:
+        yield _("没有写是哪里的。")
+    copied = row.get("copied")
+    for card in [row.get("card")] + ([copied] if copied is not None else []):
+        yield from list_card_errors(parse_method_card(card)) if _is_card(card) else [_("缺了几栏。")]
+    if not _is_figure_list(row.get("figures")):
+        yield _("数字看不懂。")
+
+
+def _is_uuid(text: str) -> bool:
+    try:
+        return str(UUID(text)) == text
+    except ValueError:
+        return False
+
+
+def _is_card(card: Any) -> bool:
+    return (
+        isinstance(card, Mapping)
+        and all(isinstance(card.get(name), str) for name in _TEXTS)
+        and all(_is_string_list(card.get(name)) for name in ("steps", "figures"))
+    )
+
+
+def _is_string_list(texts: Any) -> bool:
+    return isinstance(texts, list) and all(isinstance(text, str) for text in texts)
+
+
+def _is_figure_list(figures: Any) -> bool:
+    names = {"key", "name", "value", "day"}
+    return (
+        isinstance(figures, list)
+        and len(figures) <= FIGURES
+        and all(isinstance(one, dict) and set(one) == names and _is_string_list(list(one.values())) for one in figures)
+        and all(len(text) <= MAX_NAME_LENGTH for one in figures for text in one.values())
+        and all(_is_iso_date(one["day"]) for one in figures)
+    )
+
+
+def _is_iso_date(text: str) -> bool:
+    try:
+        return date.fromisoformat(text).isoformat() == text
+    except ValueError:
+        return False
+
+
+def _parse_exported_method(row: Mapping[str, Any]) -> ExportedMethod:
+    return ExportedMethod(
+        uuid=row["uuid"],
+        revision=row["revision"],
+        came_from=row["came_from"],
+        home=row["home"],
+        card=parse_method_card(row["card"]),
+        copied=parse_method_card(row["copied"]) if row["copied"] else None,
+        figures=tuple(ExportedFigure(**one) for one in row["figures"]),
+    )

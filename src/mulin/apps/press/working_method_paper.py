@@ -1,0 +1,59 @@
+"""A method (工作法) as a PDF."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import date
+
+from django.http import HttpRequest, HttpResponse
+from django.urls import reverse
+from django.utils.translation import gettext as _
+
+from mulin.apps.press.models import Method
+from mulin.apps.press.queries.working_methods import MethodFigure
+from mulin.apps.press.rules.working_methods import PARTS
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.exports.pdf_response import render_pdf_response
+from mulin.core.i18n.language import is_english_active
+from mulin.core.places.queries import choose_duty_phone, find_subdistrict
+from mulin.engines import typeset
+from mulin.engines.typeset.blocks import Block
+from mulin.engines.typeset.dates import format_chinese_date, format_english_date
+
+
+def render_method_pdf(
+    request: HttpRequest, method: Method, told: Sequence[MethodFigure], *, today: date
+) -> HttpResponse:
+    """Render a working method as an A4 PDF: problem, steps, people, cost and result."""
+    card, written = method.card, format_english_date if is_english_active() else format_chinese_date
+    blocks: list[Block] = [
+        typeset.Paragraph(card.problem),
+        typeset.Heading(_("怎么做")),
+        typeset.Points([typeset.Point(step) for step in card.steps]),
+        typeset.Heading(_("要准备什么")),
+        typeset.Facts([(str(PARTS[name][0]), getattr(card, name)) for name in ("people", "cost")]),
+        typeset.Heading(_("做成了什么")),
+        typeset.Paragraph(card.result),
+    ]
+    counted = [f"{one.title} {one.value}" for one in told if one.value]
+    if counted:
+        until = _("到 %(day)s 为止的一年") % {"day": written(told[0].until)}
+        blocks.append(typeset.Facts([(until, " · ".join(counted))]))
+    if method.came_from:
+        learnt = _("从%(place)s的“%(title)s”学来。") % {"place": method.came_from.whose, "title": method.came_from}
+        blocks.append(typeset.Framed(learnt, card.why))
+    piece = typeset.Poster(
+        community=method.whose,
+        kind=_("工作法"),
+        title=card.title,
+        blocks=blocks,
+        day=today,
+        phone=choose_duty_phone(method.place, find_subdistrict()),
+        link=request.build_absolute_uri(reverse("press:method", args=[method.thread.number])),
+        scan=_("扫一扫，看现在的数字"),
+        number=method.thread.number,
+        english=is_english_active(),
+    )
+    return render_pdf_response(
+        "poster", piece, file=method.thread.number, place_path=method.place_path, discloses=NOBODY
+    )

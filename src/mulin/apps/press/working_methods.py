@@ -1,0 +1,76 @@
+"""Registration of working methods (工作法) with core: permissions, entry texts and checks."""
+
+from __future__ import annotations
+
+import json
+from collections import defaultdict
+from collections.abc import Callable, Iterator
+from typing import Any
+
+from django.db.models import Q, QuerySet
+from django.utils.translation import gettext as _
+
+from mulin.apps.press.models import Method
+from mulin.apps.press.rules import working_methods as rules
+from mulin.apps.press.rules.working_methods import SHOWN
+from mulin.core import gate
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.records import checks, entry_text
+from mulin.core.records.checks import Finding
+from mulin.core.records.models import Entry
+from mulin.core.records.writing import EntryData
+from mulin.core.refusals import Refusal
+
+WRITE, KIND = "press.write", "method"
+ENTRY_TEXTS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
+    "method_written": lambda _fact: (_("在写一张工作法"), ""),
+    "method_copied": lambda fact: (_("学了 %(from)s 的工作法，在改成适合这里的") % fact, ""),
+    "method_shown": lambda _fact: (_("把工作法给大家看了"), ""),
+    "method_withdrawn": lambda _fact: (_("收回了工作法"), ""),
+    "method_brought": lambda fact: (_("从%(home)s读来一张工作法") % fact, ""),
+}
+
+
+class MethodPolicy:
+    """The access policy for working methods: public once published, before that for the place's writers."""
+
+    def visible(self, rows: QuerySet[Method], viewer: Viewer, purpose: str) -> QuerySet[Method]:
+        """Return the viewer's own methods for `desk`, also published ones for `read`, else only published."""
+        writing, shown = viewer.build_scope_filter(WRITE), Q(state=SHOWN)
+        return rows.filter({"desk": writing, "read": writing | shown}.get(purpose, shown))
+
+    def may(self, viewer: Viewer, verb: str, row: Method) -> bool:
+        """Allow anybody to read a published method; anything else needs the permission at its place."""
+        if verb == "read" and row.state == SHOWN:
+            return True
+        return viewer.ref == SYSTEM.ref or viewer.can(WRITE if verb == "read" else verb, row.place_path)
+
+
+def describe_method_entry(line: EntryData) -> tuple[str, str]:
+    """Return the sentence and detail text for a register entry of a working method."""
+    return ENTRY_TEXTS[line.verb](line.payload)
+
+
+def _verify_methods() -> Iterator[int | Finding]:
+    """Compare each working method's state and content with its register entries."""
+    said: dict[int, list[tuple[str, str]]] = defaultdict(list)
+    rows = Entry.objects.filter(thread__kind=KIND).order_by("seq").values_list("thread_id", "verb", "payload")
+    for thread, verb, payload in rows.iterator():
+        said[thread].append((verb, json.loads(payload).get("content", "")))
+    for method in Method.objects.select_related("thread").order_by("pk").iterator(chunk_size=500):
+        state = content = ""
+        try:
+            for verb, digest in said[method.thread_id]:
+                state, content = rules.compute_next_method_state(state, verb), digest or content
+        except (Refusal, KeyError):
+            state = ""
+        if state != method.state or (state == SHOWN and content != method.digest):
+            yield Finding(method.thread.number, "工作法和台账里记的对不上")
+        yield 1
+
+
+def register_methods() -> None:
+    """Register the policy, entry texts and check of working methods."""
+    gate.register(Method, MethodPolicy())
+    entry_text.register((KIND,), describe_method_entry)
+    checks.register(checks.Check("工作法", Method.objects.count, _verify_methods))

@@ -1,0 +1,87 @@
+"""Staff tasks for the annual audit of minors' data, and for compliance sheets awaiting their next step."""
+
+from __future__ import annotations
+
+from datetime import date, datetime, timedelta
+from uuid import UUID
+
+from django.db.models import Exists, OuterRef, Q, QuerySet, Value
+from django.urls import reverse
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.privacy.models import Sheet, SheetKind
+from mulin.apps.privacy.policies import SET_RULES_PERMISSION
+from mulin.apps.privacy.queries import list_minors
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.places.models import Kind as PlaceKind
+from mulin.core.places.models import Place
+from mulin.core.records import tasks
+from mulin.core.records.days import to_local_date
+
+DECEMBER = 12
+HANDLING_PERIOD = timedelta(days=15)  # a local custom
+
+
+def get_due_audit_year(today: date) -> int:
+    """Return the year whose audit is due: the current year in December, otherwise the previous one."""
+    return today.year if today.month == DECEMBER else today.year - 1
+
+
+def _list_missing_audits(_viewer: Viewer, now: datetime) -> QuerySet[Place]:
+    """Return the sub-district's row as a stand-in for the task if the annual audit is missing."""
+    year = get_due_audit_year(to_local_date(now))
+    done = Sheet.objects.filter(kind=SheetKind.AUDIT, year=year).exclude(approved=False)
+    rows = Place.objects.filter(
+        Exists(list_minors(year).filter(added_at__year__lte=year)), ~Exists(done), kind=PlaceKind.STREET
+    )
+    return rows.annotate(year=Value(str(year)), last_day=Value(f"{year}-12-31"))
+
+
+def filter_awaiting_revision(viewer: Viewer) -> Q:
+    """Match her returned sheets that nothing has replaced.
+
+    A newer sheet on the same subject replaces one, and so does a newer audit of its year. She may have been asked to
+    change the subject, so a sheet with a new subject that she herself submits after the return counts too.
+    """
+    kind, subject, pk = OuterRef("kind"), OuterRef("subject"), OuterRef("pk")
+    known_subject = Exists(Sheet.objects.filter(kind=kind, subject=subject, pk__lt=pk))
+    renamed = Q(~known_subject, made_by=viewer.ref, made_at__gte=OuterRef("decided_at"))
+    same = Q(subject=subject) | Q(kind=SheetKind.AUDIT, year=OuterRef("year"))
+    replaced = Exists(Sheet.objects.filter(same | renamed, kind=kind, pk__gt=pk))
+    return Q(~replaced, approved=False, made_by=viewer.ref)
+
+
+def _list_pending_sheets(viewer: Viewer, _now: datetime) -> QuerySet[Sheet]:
+    # Neither its author nor anybody on its staff list may approve a sheet.
+    undecided = Q(approved=None) & ~Q(made_by=viewer.ref) & ~Q(staff__contains=viewer.ref)
+    returned = filter_awaiting_revision(viewer)
+    unfiled = Q(kind=SheetKind.AUDIT, approved=True, filed_on=None)
+    return gate.filter_visible(Sheet.objects.filter(undecided | returned | unfiled), viewer, "list")
+
+
+def register_tasks() -> None:
+    tasks.register(
+        tasks.TaskType(
+            name="privacy.audit",
+            title=_("填报年度审计"),
+            verb=SET_RULES_PERMISSION,
+            rows=_list_missing_audits,
+            day="last_day",
+            text="year",
+            key="year",
+            url=lambda _key: reverse("data_protection:new", args=[SheetKind.AUDIT]),
+        ),
+        tasks.TaskType(
+            name="privacy.sheet",
+            title=_("办理评估表单"),
+            verb=SET_RULES_PERMISSION,
+            rows=_list_pending_sheets,
+            day="made_at",
+            text="subject",
+            by="made_by",
+            key="uuid",
+            url=lambda key: reverse("data_protection:sheet", args=[UUID(key)]),
+            due=lambda day: day + HANDLING_PERIOD,
+        ),
+    )

@@ -1,0 +1,204 @@
+"""The overview of the sub-district and of one community, and the office's figures as files."""
+
+from __future__ import annotations
+
+import json
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from datetime import datetime
+
+from django.http import Http404, HttpResponse
+from django.shortcuts import render
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.http import urlencode
+from django.utils.translation import gettext_lazy, pgettext_lazy
+
+from mulin.apps.reports.models import Topic
+from mulin.apps.reports.overview_map import build_overview_map
+from mulin.apps.reports.overview_panels import TREND, LinkedFigure, OverviewPanels, Text, list_overview_export_rows
+from mulin.apps.reports.queries.month_report import TOPICS
+from mulin.apps.reports.queries.overview import COMMUNITY, OFFICE, STATES, STEER, TOTAL, Overview, compute_overview
+from mulin.apps.reports.queries.topics import annotate_public_title
+from mulin.apps.reports.rules.map_drawing import shorten_community_name
+from mulin.apps.voice.models import Matter
+from mulin.apps.voice.queries import categories, rates
+from mulin.apps.voice.queries.matter_filters import match_matter_state
+from mulin.apps.voice.queries.public_data import format_local_timestamp
+from mulin.apps.voice.views.rates import build_recent_months_scope
+from mulin.core import gate
+from mulin.core.exports.disclosure import NOBODY, mark_as_download
+from mulin.core.exports.list_download import build_spreadsheet_response
+from mulin.core.exports.spreadsheets import build_csv
+from mulin.core.gate import Viewer
+from mulin.core.places.grids import GridMap, build_grid_choices, list_grids
+from mulin.core.places.models import Place
+from mulin.core.places.queries import list_permitted_communities
+from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
+
+SPANS = {1: gettext_lazy("本月"), 3: gettext_lazy("近 3 个月"), 12: gettext_lazy("近 12 个月")}
+PAGE_SPAN, FILE_SPAN = 12, 3
+LISTED_BUILDINGS, BUILDINGS_WITHOUT_MAP = 30, 8
+FILE_HEADS = ("section", "what", "place", "key", "n")
+
+
+def _parse_month_span(request: Request, default: int) -> int:
+    return next((span for span in SPANS if str(span) == request.GET.get("span")), default)
+
+
+def _list_visible_topics(viewer: Viewer, place: str = "") -> list[Topic]:
+    if not viewer.can_somewhere(STEER):
+        return []
+    rows = gate.filter_visible(annotate_public_title(Topic.objects.order_by("rank")), viewer, "list")
+    return list((rows.filter(place_path__below=place) if place else rows)[:TOPICS])
+
+
+def _list_overview_groups(found: Overview, places: Sequence[Place], home: Place | None) -> list[tuple[str, Text]]:
+    """Return all communities, or the categories used in one community, most overdue matters first."""
+    if home is None:
+        groups: list[tuple[str, Text]] = [(place.path, place.title) for place in places]
+    else:
+        used = {group for (_name, group, _month) in found.monthly}
+        used |= {group for (name, group), n in found.counts.items() if n and name in {"running", "due"}}
+        groups = [(code, categories.get_category_name(code)) for code in sorted(used - {TOTAL})]
+    return sorted(groups, key=lambda one: (-found.counts["late", one[0]], -found.counts["running", one[0]]))
+
+
+def _count_open_matters_by_grid(viewer: Viewer, path: str, now: datetime) -> list[tuple[str, int, str]]:
+    """Return the name, number of open matters and list URL of each grid in a community."""
+    grids = [grid for grid in list_grids(viewer, "voice.read") if grid.place_path == path] if path else []
+    if not grids:
+        return []
+    running = Matter.objects.filter(match_matter_state("running", now), place_path__below=path)
+    counts = Counter(map(GridMap().get_filter_value, running.values_list("place_path", flat=True)))
+    return [
+        (name, counts[uuid], reverse("voice:desk", query={"state": "running", "grid": uuid}))
+        for uuid, name in build_grid_choices(grids)
+    ]
+
+
+def _serve_overview(request: Request, places: Sequence[Place], home: Place | None) -> HttpResponse:
+    viewer, now, span = request.viewer, timezone.now(), _parse_month_span(request, PAGE_SPAN)
+    path = home.path if home else ""
+    found = compute_overview(viewer, place=path, span=span, now=now)
+    title = pgettext_lazy("menu", "社区概览") if home else pgettext_lazy("menu", "街道概览")
+    head = gettext_lazy("类别") if home else gettext_lazy("社区 / 村")
+    total = gettext_lazy("合计") if home else pgettext_lazy("overview", "全街道")
+
+    def table() -> Iterator[list[object]]:
+        return list_overview_export_rows(found, head, [*_list_overview_groups(found, places, home), (TOTAL, total)])
+
+    if file := build_spreadsheet_response(request, title, table, discloses=NOBODY):
+        return file
+    panels, topics = OverviewPanels(found, path, now), _list_visible_topics(viewer, path)
+    drawn = build_overview_map(found.buildings, topics, communities=places, home=home)
+    community = reverse("reports:community")
+    running, late = panels.heads[1:3]
+    context = {
+        "title": title,
+        "home": home,
+        "places": places,
+        "now": now,
+        "span": span,
+        "spans": SPANS,
+        "least": found.least,
+        "headline": panels.build_headline(),
+        "trend": panels.build_trend(),
+        "map": drawn,
+        "unpinned": found.counts["running", TOTAL] - drawn.pinned,
+        "buildings": [
+            (
+                name,
+                [
+                    LinkedFigure(running, one.running, panels.links.build_building_url(one.path)),
+                    LinkedFigure(
+                        late,
+                        one.late,
+                        panels.links.build_building_url(one.path, late=True),
+                        style="late" * bool(one.late),
+                    ),
+                ],
+            )
+            for name, one in drawn.buildings[: LISTED_BUILDINGS if drawn.drawing else BUILDINGS_WITHOUT_MAP]
+        ],
+        "all_buildings": f"{panels.links.rows}pinned/?{urlencode({'place': path})}",
+        "group_head": head,
+        "heads": panels.heads,
+        "groups": [
+            panels.build_group_row(group, name)
+            if home
+            else panels.build_group_row(
+                group,
+                shorten_community_name(str(name)),
+                f"{community}?{urlencode({'place': group, 'span': str(span)})}",
+            )
+            for group, name in _list_overview_groups(found, places, home)
+        ],
+        "total": panels.build_group_row(TOTAL, total),
+        "late_units": panels.build_late_units(),
+        "pending": panels.build_pending(),
+        "channels": panels.build_channels(),
+        "heard": found.counts["heard", TOTAL],
+        "topics": topics,
+        "grids": _count_open_matters_by_grid(viewer, path, now),
+        "may_steer": viewer.can_somewhere(STEER),
+        "is_office": viewer.can_somewhere(OFFICE),
+    }
+    return render(request, "reports/overview.html", context)
+
+
+@declare_page_access(verb=OFFICE)
+def show_office_overview(request: Request) -> HttpResponse:
+    """Show the overview of the whole sub-district."""
+    return _serve_overview(request, list(list_permitted_communities(request.viewer, OFFICE)), None)
+
+
+@declare_page_access(verb=COMMUNITY)
+def show_community_overview(request: Request) -> HttpResponse:
+    """Show the overview of the community named by `?place=`, or of the viewer's first community."""
+    places, wanted = list(list_permitted_communities(request.viewer, COMMUNITY)), request.GET.get("place", "")
+    home = next((place for place in places if wanted in {"", place.path}), None)
+    if home is None:
+        raise Http404
+    return _serve_overview(request, places, home)
+
+
+def _list_export_figures(viewer: Viewer, found: Overview, now: datetime) -> Iterator[tuple[str, str, str, str, int]]:
+    """Yield (section, name, place, key, count) for every figure in the office's export."""
+    paths = [place.path for place in list_permitted_communities(viewer, OFFICE)]
+    yield from (("matters", state, path, "", found.counts[state, path]) for path in (TOTAL, *paths) for state in STATES)
+    yield from (("voices", "waiting", path, "", found.counts["waiting", path]) for path in paths)
+    yield from (("voices", "heard", "", code, n) for code, n in found.count_channels())
+    yield from (("voices", "heard", path, "", found.counts["heard", path]) for path in paths)
+    for topic in _list_visible_topics(viewer):
+        yield "topics", topic.public_title, topic.place_path, str(topic.uuid), topic.people
+    for which, rate in rates.compute_rates(
+        build_recent_months_scope(now, len(found.period.months)), now=now, least=found.least
+    ).named():
+        for part, n in (("good", rate.good), ("all", rate.n), ("silent", rate.silent)):
+            yield "rates", str(which), "", part, n
+    yield from (("commitments", name, "", "", found.counts[name, TOTAL]) for name in ("due", "on-time"))
+    for name in TREND:
+        yield from (("trend", name, "", one.text, found.monthly[name, TOTAL, one.number]) for one in found.year.months)
+
+
+@declare_page_access(verb=OFFICE)
+def download_office_figures(request: Request, form: str) -> HttpResponse:
+    """Serve the office's figures as CSV or JSON."""
+    now = timezone.now()
+    found = compute_overview(request.viewer, span=_parse_month_span(request, FILE_SPAN), now=now)
+    figures = list(_list_export_figures(request.viewer, found, now))
+    if form == "csv":
+        body, kind = build_csv([FILE_HEADS, *figures]), "text/csv"
+    else:
+        whole = {
+            "made_at": format_local_timestamp(now),
+            "month": found.period.months[-1].text,
+            "window": [month.text for month in found.period.months],
+            "least": found.least,
+            "figures": [dict(zip(FILE_HEADS, row, strict=True)) for row in figures],
+        }
+        body, kind = json.dumps(whole, ensure_ascii=False, indent=1).encode(), "application/json"
+    response = HttpResponse(body, content_type=f"{kind}; charset=utf-8")
+    return mark_as_download(response, f"office-{to_local_date(now)}.{form}", discloses=NOBODY)

@@ -1,0 +1,262 @@
+"""Reserving tools, vehicles and rooms for a period, once or weekly, subject to a keeper's approval."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import date, datetime, time, timedelta
+from uuid import uuid4
+
+from django.db import transaction
+from django.db.models import QuerySet
+from django.utils.translation import gettext as _
+from django.utils.translation import override
+
+from mulin.apps.sharing.actions import notices
+from mulin.apps.sharing.actions.waiting_list import (
+    build_loan_request,
+    close_loan,
+    is_actor_person,
+    lock_item,
+    lock_loan,
+    require_may_request_loan,
+    require_no_competing_request,
+)
+from mulin.apps.sharing.models import OPEN_STATES, WAITING_STATES, Item, ItemKind, Loan
+from mulin.apps.sharing.queries import loans
+from mulin.apps.sharing.queries.stations import LEND_PERMISSION, get_lending_terms, is_station_keeper
+from mulin.apps.sharing.rules.lending_terms import QUARTER, count_spare_copies, get_blocked_span, get_requested_span
+from mulin.core.gate import Viewer
+from mulin.core.groups.models import Group
+from mulin.core.groups.queries import may_manage_group
+from mulin.core.i18n.language import format_short_date
+from mulin.core.people.life_events import fill_vacancy
+from mulin.core.people.models import Person
+from mulin.core.places import bookings
+from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.places.open_days import OpenDays
+from mulin.core.places.queries import get_community_path
+from mulin.core.records import idempotency
+from mulin.core.records.days import ZONE, end_of_day, start_of_day, to_local_date
+from mulin.core.refusals import Refusal, require
+
+State, Why = Loan.State, Loan.Why
+WEEK, BOOKING_HORIZON, MOST_WEEKS = timedelta(days=7), timedelta(days=366), 52
+
+
+@dataclass(frozen=True)
+class RequestedPeriod:
+    """The days requested for a reservation, with hours for a room, repeated for a number of weeks."""
+
+    first: date
+    last: date
+    begins: time | None = None
+    ends: time | None = None
+    weeks: int = 1
+
+    def list_spans(self, now: datetime) -> list[tuple[datetime, datetime]]:
+        """Validate the requested period and return its start and end in each week."""
+        today = to_local_date(now)
+        require(self.first >= today, _("这一天已经过了，请核对日子。"))
+        require(max(self.first, self.last) <= today + BOOKING_HORIZON, _("最远只能约到一年以后，请核对年份。"))
+        require(self.first <= self.last, _("结束比开始还早，请核对时间。"))
+        starts = datetime.combine(self.first, self.begins, ZONE) if self.begins else start_of_day(self.first)
+        ends = datetime.combine(self.last, self.ends, ZONE) if self.ends else end_of_day(self.last)
+        require(starts < ends, _("结束比开始还早，请核对时间。"))
+        require(ends > now, _("这个钟点已经过了，请核对时间。"))
+        require(1 <= self.weeks <= MOST_WEEKS, _("每周一次，最多连着约 52 周。"))
+        require(self.weeks == 1 or ends - starts < WEEK, _("每周一次的，一次要短于一周。"))
+        return [(starts + week * WEEK, ends + week * WEEK) for week in range(self.weeks)]
+
+
+def format_borrower_vacancy_key(group: int, item: int) -> str:
+    """Return the key of the vacancy under which somebody is sought to borrow an item for a group."""
+    return f"borrower:{group}:{item}"
+
+
+def list_unavailable_requests(
+    item: Item, wanted: list[Loan], live: list[Loan], now: datetime
+) -> list[tuple[Loan, str]]:
+    """Return the requested dates that are taken; for a room, each with the clashing booking from any app."""
+    if item.facility_id is None:
+        stock = loans.count_lendable_copies(item)
+        return [(loan, "") for loan in wanted if count_spare_copies(stock, live, *get_blocked_span(loan), now) <= 0]
+    times = {bookings.Booking(item.facility_id, *get_requested_span(loan)): loan for loan in wanted}
+    with override("zh-hans"):
+        return [
+            (times[one], bookings.describe_booking(other)[:200])
+            for one, other in bookings.find_booking_conflicts(list(times)).items()
+        ]
+
+
+def _fit_to_open_days(loan: Loan, open_days: OpenDays, today: date, *, at_counter: bool) -> None:
+    """Set collection to the last open day before the period, and return to the first open day after it."""
+    if loan.item.kind == ItemKind.ROOM:
+        return
+    facility, first = loan.station.facility, to_local_date(get_requested_span(loan)[0])
+    loan.fetch_on = open_days.find_last_open_day(facility, today, first) or (
+        today if at_counter and first == today else None
+    )
+    if loan.fetch_on is None:
+        facts = {
+            "station": loan.station,
+            "day": format_short_date(open_days.find_next_open_day(facility, first) or first),
+        }
+        raise Refusal(_("%(station)s那以前不开门，最早%(day)s才能来拿。请改个日子。") % facts)
+    loan.due_on = open_days.find_next_open_day(facility, loan.due_on) or loan.due_on
+
+
+def reserve_item(
+    *,
+    item: Item,
+    person: Person,
+    wish: RequestedPeriod,
+    by: Viewer,
+    now: datetime,
+    group: Group | None = None,
+    words: str = "",
+    anyway: bool = False,
+    key: str = "",
+) -> list[Loan]:
+    """Request a tool, vehicle or room, and return one loan for each date.
+
+    Dates that are already taken are marked as missed at once, and count as such.
+    """
+    station, today = item.station, to_local_date(now)
+    require_may_request_loan(person, station, by, now)
+    keeper, spans = is_station_keeper(by, station, now), wish.list_spans(now)
+    require(
+        group is None or keeper or by.can(LEND_PERMISSION, group.place_path) or may_manage_group(by, group, today),
+        _("要在这个组织里任职，才能替它借。"),
+    )
+    with transaction.atomic():
+        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
+            return list(Loan.objects.filter(series=earlier).order_by("starts_at"))
+        item = lock_item(item.pk)
+        require(not item.is_book and loans.count_lendable_copies(item), _("这个现在不能借。"))
+        closes = item.facility.ends_on if item.facility else None
+        require(closes is None or spans[-1][1] <= end_of_day(closes), str(notices.CLOSED))
+        rule, live = get_lending_terms(item, station, today), loans.list_open_loans(item)
+        young = rule.describe_age_objection(person.birth_year, today, person.birth_date)
+        require(not (young and item.kind == ItemKind.VEHICLE), young)
+        hers = {get_requested_span(one) for one in live if one.person_id == person.pk}
+        spans = [one for one in spans if one not in hers]
+        require(spans, _("这个时间已经约过了。"))
+        open_ones = (
+            Loan.objects.filter(person=person, item__kind=item.kind, state__in=OPEN_STATES).values("series").distinct()
+        )
+        reasons = (
+            young,
+            rule.describe_length_objection((wish.last - wish.first).days + 1),
+            rule.describe_quantity_objection(open_ones.count()),
+        )
+        against = " ".join(filter(None, reasons))
+        require(not against or (keeper and anyway), against)
+        series, rows, open_days = uuid4(), [], OpenDays()
+        for starts, ends in spans:
+            loan = build_loan_request(item, person, station, now)
+            loan.series, loan.group, loan.words, loan.overruled = (
+                series,
+                group,
+                collapse_whitespace(words),
+                bool(against),
+            )
+            loan.starts_at, loan.ends_at, loan.due_on = starts, ends, to_local_date(ends - timedelta(seconds=1))
+            loan.to_path = get_community_path(group.place_path) if group else loan.to_path
+            _fit_to_open_days(loan, open_days, today, at_counter=keeper)
+            rows.append(loan)
+        for loan, said in list_unavailable_requests(item, rows, live, now):
+            loan.state, loan.why, loan.answer, loan.closed_at = State.MISSED, Why.TAKEN, said, now
+        # asking once more for a day that is taken is still one day she did not get
+        again = [loan.starts_at for loan in rows]
+        Loan.objects.filter(item=item, person=person, why=Why.TAKEN, starts_at__in=again).delete()
+        Loan.objects.bulk_create(rows)
+        if group:
+            fill_vacancy(format_borrower_vacancy_key(group.pk, item.pk))
+        idempotency.store_form_token_result(key, str(series))
+    return rows
+
+
+@dataclass(frozen=True)
+class ApprovalResult:
+    """The dates of a request that were approved, that are taken, and on which another request comes first."""
+
+    given: list[Loan]
+    taken: list[Loan]
+    behind: list[Loan]
+
+
+def approve_reservation(*, loan: Loan, by: Viewer, now: datetime) -> ApprovalResult:
+    """Approve all open dates of a request; when stock is short, whoever had the item less often goes first."""
+    with transaction.atomic():
+        loan = lock_loan(loan, by, now)
+        require(not is_actor_person(loan.person, by), _("这是您自己要借的，请另一位管理的人或者社工来答复。"))
+        item, today, live = loan.item, to_local_date(now), loans.list_open_loans(loan.item)
+        wanted = [one for one in live if one.series == loan.series and one.state == State.ASKED and not item.is_book]
+        ahead_of_now = [one for one in wanted if get_requested_span(one)[1] > now]
+        require(ahead_of_now or not wanted, _("要借的时间已经过了，不能再同意。"))
+        wanted = ahead_of_now
+        stock, had, done = (
+            loans.count_lendable_copies(item),
+            loans.count_turns(item, today.year),
+            ApprovalResult([], [], []),
+        )
+        for one, said in list_unavailable_requests(item, wanted, live, now):
+            one.answer = said
+            close_loan(one, State.MISSED, now, Why.TAKEN)
+            done.taken.append(one)
+        weekly = Loan.objects.filter(series=loan.series).count() > 1
+        for one in (one for one in wanted if one.state == State.ASKED):
+            mine = loans.compute_request_priority(one, had)
+            ahead = sum(
+                loans.compute_request_priority(other, had) < mine
+                for other in loans.list_competing_requests(one, live, now)
+            )
+            if ahead and ahead >= count_spare_copies(stock, live, *get_blocked_span(one), now):
+                done.behind.append(one)
+            else:
+                # A weekly reservation must be confirmed again each quarter, or its remaining dates lapse.
+                one.state, one.confirm_by = State.READY, today + QUARTER if weekly else None
+                one.save()
+                done.given.append(one)
+        for other in {other for one in done.given for other in loans.list_competing_requests(one, live, now)}:
+            if count_spare_copies(stock, live, *get_blocked_span(other), now) <= 0:
+                close_loan(other, State.MISSED, now, Why.TURN if had[other.taker] > had[loan.taker] else Why.EARLIER)
+                notices.notify_borrower(other, notices.MISSED, now)
+        if done.given:
+            short = done.behind or Loan.objects.filter(series=loan.series, state=State.MISSED).exists()
+            notices.notify_borrower(done.given[0], notices.PARTLY if short else notices.AGREED, now)
+        elif done.taken:
+            notices.notify_borrower(done.taken[0], notices.MISSED, now)
+    return done
+
+
+def _list_open_dates(loan: Loan) -> QuerySet[Loan]:
+    return Loan.objects.filter(series=loan.series, state__in=WAITING_STATES).order_by("starts_at")
+
+
+def decline_reservation(*, loan: Loan, answer: str, by: Viewer, now: datetime) -> None:
+    """Decline a request's open dates, or else revoke its approved ones, with a reason the borrower reads."""
+    with transaction.atomic():
+        loan = lock_loan(loan, by, now)
+        require(collapse_whitespace(answer), _("请写一句为什么，本人会看到。"))
+        require(not loan.item.is_book, _("等书不用答复。"))
+        rows = list(_list_open_dates(loan).filter(state=loan.state))
+        require_no_competing_request(rows, by, now)
+        for one in rows:
+            one.answer = collapse_whitespace(answer)
+            close_loan(one, State.MISSED, now, Why.DECLINED)
+        if rows:
+            if not _list_open_dates(loan).exists():
+                notices.withdraw_loan_notices(loan, now)
+            notices.notify_borrower(rows[0], notices.MISSED, now, by=by)
+
+
+def confirm_weekly_reservation(*, loan: Loan, by: Viewer, now: datetime) -> date:
+    """Keep a weekly reservation for another quarter; return the day by which it must be confirmed again."""
+    with transaction.atomic():
+        loan, until = lock_loan(loan, by, now, hers_too=True), to_local_date(now) + QUARTER
+        weekly = _list_open_dates(loan).exclude(confirm_by=None)
+        if weekly.filter(reminded=True).exists():
+            notices.withdraw_loan_notices(loan, now)
+        require(weekly.update(confirm_by=until, reminded=False, untold=False), _("后面没有约好的日子了，请重新约。"))
+    return until

@@ -1,0 +1,157 @@
+"""Deadlines for collecting a held book and for confirming a weekly room booking.
+
+Each period starts when the borrower has been told of it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import date, datetime
+
+from django.db import transaction
+from django.db.models import QuerySet
+from django.urls import reverse
+
+from mulin.apps.sharing.actions.notices import format_loan_reference
+from mulin.apps.sharing.models import Item, ItemKind, Loan
+from mulin.apps.sharing.rules.lending_terms import COLLECTION_ALLOWANCE, CONFIRMATION_ALLOWANCE
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.notifications import deadlines, kinds, private_notices
+from mulin.core.notifications.kinds import MessageWording
+from mulin.core.notifications.models import Notification
+from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
+from mulin.core.places.open_days import OpenDays, is_permanently_closed
+from mulin.core.publications.news import format_chinese_date
+from mulin.core.records.days import to_local_date
+
+State = Loan.State
+FETCH, CONFIRM = "sharing.fetch", "sharing.confirm"
+
+
+def _get_notification_kind(loan: Loan) -> str:
+    return FETCH if loan.confirm_by is None else CONFIRM
+
+
+def compute_response_deadline(
+    loan: Loan, now: datetime, *, rung: bool = True, open_days: OpenDays | None = None
+) -> date:
+    """Return the last day to collect or confirm a reservation if the borrower is told now."""
+    allowance = COLLECTION_ALLOWANCE if loan.confirm_by is None else CONFIRMATION_ALLOWANCE
+    end = deadlines.compute_response_deadline(
+        allowance, now, rung=rung, place=loan.station.facility, open_days=open_days
+    )
+    return max(deadlines.get_last_day_of_deadline(end), loan.confirm_by or date.min)
+
+
+def build_deadline_wording(loan: Loan, last: date) -> MessageWording:
+    """Build the message that says by when to collect or confirm; it never names a book's title."""
+    station = loan.station.facility.name
+    if loan.confirm_by is None:
+        short = ShortMessage(
+            f"书留好了，{format_chinese_date(last)}以前来拿",
+            TemplateKind.ANSWER,
+            "您等的书",
+            "请来拿",
+            last,
+            place=station,
+        )
+        return MessageWording(f"您等的书在{station}留好了，请在{format_chinese_date(last)}以前来拿。", short)
+    text = (
+        f"每周用的“{loan.item.title}”，您还来吗？请在{format_chinese_date(last)}以前告诉{station}，不然就让给别人了。"
+    )
+    return MessageWording(
+        text,
+        ShortMessage(
+            f"还用请在{format_chinese_date(last)}以前回话",
+            TemplateKind.ANSWER,
+            loan.item.title,
+            "请回话",
+            last,
+            place=station,
+        ),
+    )
+
+
+def notify_of_deadline(loan: Loan, now: datetime, *, by: Viewer = SYSTEM) -> None:
+    """Queue the message whose delivery starts the borrower's time to collect or confirm."""
+    if loan.person and not is_permanently_closed(loan.station.facility, to_local_date(now)):
+        wording, link = build_deadline_wording(loan, loan.confirm_by or loan.due_on), reverse("sharing:mine")
+        note = private_notices.PersonalNote(
+            loan.person,
+            format_loan_reference(loan),
+            wording.text,
+            kind=_get_notification_kind(loan),
+            short=wording.short,
+            link=link,
+        )
+        private_notices.queue_personal_notes([note], now=now, by=by)
+
+
+def _list_unnotified_loans() -> QuerySet[Loan]:
+    return Loan.objects.filter(state=State.READY, untold=True)
+
+
+def _index_unnotified_loans() -> dict[str, Loan]:
+    """Return one loan for each request whose borrower has not yet been told, keyed by its reference."""
+    return {
+        format_loan_reference(loan): loan
+        for loan in _list_unnotified_loans().select_related("item", "person", "station__facility").order_by("pk")
+    }
+
+
+def _store_deadline(loan: Loan, last: date, *, untold: bool) -> None:
+    column = "due_on" if loan.confirm_by is None else "confirm_by"
+    setattr(loan, column, last)
+    _list_unnotified_loans().filter(series=loan.series).update(untold=untold, **{column: last})
+
+
+def _reword_deadline_messages(messages: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
+    loans, open_days = _index_unnotified_loans(), OpenDays()
+    worded: dict[int, MessageWording | None] = dict.fromkeys(message.pk for message in messages)
+    for message in messages:
+        if (loan := loans.get(message.about)) and not is_permanently_closed(loan.station.facility, to_local_date(now)):
+            last = compute_response_deadline(
+                loan, now, rung=deadlines.is_delivered_by_worker(message), open_days=open_days
+            )
+            worded[message.pk] = build_deadline_wording(loan, last)
+    return worded
+
+
+def _start_response_period(message: Notification, now: datetime) -> None:
+    if loan := _index_unnotified_loans().get(message.about):
+        _store_deadline(
+            loan, compute_response_deadline(loan, now, rung=deadlines.is_delivered_by_worker(message)), untold=False
+        )
+
+
+def extend_unnotified_holds(now: datetime, open_days: OpenDays) -> None:
+    """Extend the deadlines of borrowers who have not yet been told, and make sure a message is queued.
+
+    A book at a station that has been closed is held in the same way.
+    """
+    today = to_local_date(now)
+    kept = Loan.objects.filter(state=State.READY, item__kind=ItemKind.BOOK, untold=False, to_door=False)
+    if (stranded := kept.filter(station__facility__ends_on__lt=today)).exists():
+        stranded.update(untold=True)
+    loans = _index_unnotified_loans()
+    on_its_way = {
+        kind: deadlines.list_undelivered_recipients(kind) for kind in set(map(_get_notification_kind, loans.values()))
+    }
+    for reference, loan in loans.items():
+        last = compute_response_deadline(loan, now, open_days=open_days)
+        reachable = loan.person and not loan.person.left_on and not is_permanently_closed(loan.station.facility, today)
+        silent = reachable and (reference, loan.person_id) not in on_its_way[_get_notification_kind(loan)]
+        if silent or last != (loan.confirm_by or loan.due_on):
+            with transaction.atomic():
+                Item.objects.select_for_update(no_key=True).get(pk=loan.item_id)
+                # Check again under the item's lock: the loan may have changed since it was read.
+                if _list_unnotified_loans().filter(pk=loan.pk).exists():
+                    _store_deadline(loan, last, untold=True)
+                    if silent:
+                        notify_of_deadline(loan, now)
+
+
+def register_deadline_notifications() -> None:
+    """Register the deadline notifications, which are reworded on delivery and start the response period."""
+    for name in (FETCH, CONFIRM):
+        kinds.register(kinds.NotificationKind(name, reword=_reword_deadline_messages, on_told=_start_response_period))

@@ -1,0 +1,99 @@
+"""Opening a lending station and setting its rules.
+
+Events that concern a whole station are recorded on one public thread of its community.
+"""
+
+from __future__ import annotations
+
+from contextlib import AbstractContextManager
+from datetime import date, datetime
+
+from django.db.models import F, Max
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
+
+from mulin.apps.sharing.models import Item, Rule, Station
+from mulin.apps.sharing.queries.stations import LEND_PERMISSION, require_station_keeper
+from mulin.apps.sharing.rules import codes
+from mulin.core.gate import Viewer
+from mulin.core.groups.models import Group
+from mulin.core.places.models import Facility
+from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.places.permission import require_permission_at
+from mulin.core.places.place_entries import PlaceEntryWriter, write_place_entries
+from mulin.core.places.queries import get_community_path
+from mulin.core.records import idempotency
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import require
+
+KIND, TITLE, STATION_NUMBER_BASE = "sharing", gettext_noop("借书借物"), 100
+
+
+def station_transaction(path: str, *, by: Viewer, now: datetime) -> AbstractContextManager[PlaceEntryWriter]:
+    """Open a transaction that writes entries to the lending thread of the community containing `path`."""
+    return write_place_entries(get_community_path(path), kind=KIND, title=TITLE, by=by, now=now, public=True)
+
+
+def open_lending_station(*, facility: Facility, group: Group, by: Viewer, now: datetime) -> Station:
+    """Let a group lend at a facility; for an existing station, hand it over to that group."""
+    require_permission_at(by, LEND_PERMISSION, facility.place_path)
+    with station_transaction(facility.place_path, by=by, now=now) as acts:
+        station = Station.objects.filter(facility=facility).first() or Station(
+            uuid=facility.uuid,
+            facility=facility,
+            place_path=get_community_path(facility.place_path),
+            number=(Station.objects.aggregate(last=Max("number"))["last"] or STATION_NUMBER_BASE) + 1,
+        )
+        if station.group_id != group.pk:
+            station.group = group
+            station.save(update_fields=["group"] if station.pk else None)
+            acts.add_entry("station_kept", name=facility.name, group=group.name)
+    return station
+
+
+def allocate_barcodes(station: Station, count: int) -> list[str]:
+    """Return `count` barcodes that were never issued before; call this inside a transaction."""
+    row = Station.objects.filter(pk=station.pk)
+    # The update locks the station's row, so concurrent callers get different numbers.
+    row.update(labels=F("labels") + count)
+    last = row.values_list("labels", flat=True).get()
+    return [codes.format_label_barcode(station.number, serial) for serial in range(last - count + 1, last + 1)]
+
+
+def set_lending_rule(
+    *,
+    station: Station,
+    kind: str,
+    most: int,
+    days: int,
+    renewals: int,
+    least_age: int,
+    starts_on: date,
+    source: str,
+    by: Viewer,
+    now: datetime,
+    item: Item | None = None,
+    everywhere: bool = False,
+    key: str = "",
+) -> None:
+    """Set a station's lending rule from a given day; `everywhere` sets it for the whole sub-district."""
+    path = station.place_path.partition("/")[0] + "/" if everywhere else station.place_path
+    if everywhere:
+        require_permission_at(by, "rules.set", path)
+    require_station_keeper(by, station, now)
+    require(not (everywhere and item), _("单件物品的规则只适用于本借用点。"))
+    require(starts_on >= to_local_date(now), _("新规则只能从今天或以后生效。"))
+    require(collapse_whitespace(source), _("请写明按什么定的：哪条规定，或者谁决定的。"))
+    figures = {"most": most, "days": days, "renewals": renewals, "least_age": least_age}
+    with station_transaction(path, by=by, now=now) as acts:
+        if idempotency.claim_form_token(key, now=now) is None:
+            rule = Rule.objects.create(
+                kind=item.kind if item else kind,
+                station=None if everywhere else station,
+                item=item,
+                starts_on=starts_on,
+                source=collapse_whitespace(source),
+                set_by=by.ref,
+                **figures,
+            )
+            acts.add_entry("lending_ruled", kind=rule.kind, starts_on=starts_on.isoformat(), **figures)

@@ -1,0 +1,227 @@
+"""Queueing for a book, home delivery, and cancelling a loan request.
+
+Whoever changes an item's loans holds the lock on the item's row, so simultaneous changes take turns.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import datetime
+
+from django.db import transaction
+from django.http import Http404
+from django.utils.translation import gettext as _
+
+from mulin.apps.sharing.actions import notices, response_deadlines
+from mulin.apps.sharing.models import HOLDING_STATES, WAITING_STATES, Copy, Item, ItemKind, Loan, Station
+from mulin.apps.sharing.queries import loans
+from mulin.apps.sharing.queries.catalogue import GONE_STATES
+from mulin.apps.sharing.queries.stations import LEND_PERMISSION, get_lending_terms, is_station_keeper
+from mulin.apps.sharing.rules.lending_terms import QUEUE_PERIOD
+from mulin.core.events import BringingCalledOff, BringingWanted, publish_event
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.notifications import arrangement_checks
+from mulin.core.people.models import Person
+from mulin.core.places.open_days import is_permanently_closed
+from mulin.core.places.queries import get_community_path
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import require
+
+State = Loan.State
+WATCH = "sharing.setback"
+
+
+def lock_item(item: int) -> Item:
+    """Lock and return the catalogue item with this primary key, until the transaction ends."""
+    return Item.objects.select_for_update(no_key=True).get(pk=item)
+
+
+def lock_loan(loan: Loan, by: Viewer, now: datetime, *, hers_too: bool = False) -> Loan:
+    """Lock a loan's item and reload the loan; 404 unless the actor is a keeper or, with `hers_too`, the borrower."""
+    lock_item(loan.item_id)
+    row = Loan.objects.select_related(*loans.JOINS).get(pk=loan.pk)
+    if not ((hers_too and is_actor_person(row.person, by)) or is_station_keeper(by, row.station, now)):
+        raise Http404
+    return row
+
+
+def is_actor_person(person: Person | None, by: Viewer) -> bool:
+    """Return whether the actor is this person."""
+    return person is not None and str(person.uuid) == by.person
+
+
+def build_loan_request(item: Item, person: Person, station: Station, now: datetime) -> Loan:
+    """Build an unsaved loan in the requested state."""
+    return Loan(
+        item=item,
+        person=person,
+        station=station,
+        from_path=station.place_path,
+        to_path=get_community_path(person.place_path),
+        state=State.ASKED,
+        asked_at=now,
+        due_on=to_local_date(now) + QUEUE_PERIOD,
+    )
+
+
+def require_may_request_loan(person: Person, station: Station, by: Viewer, now: datetime) -> None:
+    """Refuse unless the borrower lives here, the station is in use, and the actor is she, her worker or a keeper."""
+    may = (
+        is_actor_person(person, by) or by.can(LEND_PERMISSION, person.place_path) or is_station_keeper(by, station, now)
+    )
+    require(may, _("替别处的居民借，只能借您管的借用点的。"))
+    require(person.left_on is None, _("%(name)s已经不在这里住了，不能再约。") % {"name": person.name})
+    require(
+        not is_permanently_closed(station.facility, to_local_date(now)),
+        _("%(station)s已经停用了，请到别的借用点借。") % {"station": station},
+    )
+
+
+def recheck_item_reservations(item: Item, now: datetime) -> None:
+    """Check at once whether the reservations of a locked item can still be honoured."""
+    if item.loans.filter(state__in=WAITING_STATES).exists():
+        arrangement_checks.check_arrangements(now=now, only=WATCH, on=item)
+
+
+def request_book(
+    *, item: Item, person: Person, station: Station, by: Viewer, now: datetime, to_door: bool = False
+) -> Loan:
+    """Request a book at a station: hold a free copy, or else queue; asking again keeps the queue position."""
+    require_may_request_loan(person, station, by, now)
+    with transaction.atomic():
+        item = lock_item(item.pk)
+        there = Copy.objects.filter(item=item, station=station).exclude(state__in=GONE_STATES)
+        require(item.is_book and there.exists(), _("这个借用点没有这本书。"))
+        hers = list(
+            Loan.objects.filter(person=person, item__kind=ItemKind.BOOK, state__in=(State.ASKED, *HOLDING_STATES))
+        )
+        loan = next((one for one in hers if one.item_id == item.pk), None)
+        if loan is None:
+            rule = get_lending_terms(item, station, to_local_date(now))
+            against = rule.describe_age_objection(person.birth_year, to_local_date(now), person.birth_date)
+            if not against and not is_station_keeper(by, station, now):
+                against = rule.describe_quantity_objection(sum(one.state in WAITING_STATES for one in hers))
+            require(not against, against)
+            loan = build_loan_request(item, person, station, now)
+        require(loan.state != State.OUT, _("这本书已经借着了。"))
+        if to_door and not loan.to_door:
+            loan.to_door = True
+            if loan.state == State.READY:
+                loan.untold = False
+                notices.withdraw_loan_notices(loan, now)
+                _request_home_delivery(loan, now)
+        loan.save()
+        assign_free_copies(item, now, by=by)
+        return Loan.objects.select_related(*loans.JOINS).get(pk=loan.pk)
+
+
+def assign_free_copies(item: Item, now: datetime, *, by: Viewer = SYSTEM) -> None:
+    """Assign the free copies of a locked book to the readers who have waited longest.
+
+    A reader whose held copy has gone goes back into the queue at the old position, and is told.
+    """
+    live = loans.list_open_loans(item) if item.is_book else []
+    waiting = [loan for loan in live if loan.state in WAITING_STATES]
+    if not waiting:
+        return
+    kept = Copy.objects.filter(item=item, state=Copy.State.KEPT).order_by("pk")
+    free = dict(
+        kept.exclude(pk__in=[one.copy_id for one in live if one.state == State.OUT]).values_list("pk", "station")
+    )
+    promised = [loan for loan in waiting if loan.copy_id]
+    for loan in promised:
+        if loan.copy_id and free.get(loan.copy_id) == loan.station_id:
+            del free[loan.copy_id]
+        else:
+            loan.state, loan.copy, loan.due_on = State.ASKED, None, to_local_date(now) + QUEUE_PERIOD
+            loan.untold = False
+            loan.save()
+            notices.withdraw_loan_notices(loan, now)
+            _cancel_home_delivery(loan, now)
+    for loan in waiting:
+        copy = next((key for key, station in free.items() if station == loan.station_id), None)
+        if loan.state == State.ASKED and copy:
+            del free[copy]
+            loan.state, loan.copy_id, loan.due_on = (
+                State.READY,
+                copy,
+                response_deadlines.compute_response_deadline(loan, now),
+            )
+            loan.untold = not loan.to_door
+            loan.save()
+            if loan.to_door:
+                notices.notify_borrower(loan, notices.WILL_BE_DELIVERED, now, by=by)
+                _request_home_delivery(loan, now)
+            else:
+                response_deadlines.notify_of_deadline(loan, now, by=by)
+        elif loan.state == State.ASKED and loan in promised:
+            notices.notify_borrower(loan, notices.NO_LONGER_THERE, now, by=by)
+
+
+def assign_copies_of_items(items: Iterable[int], now: datetime) -> None:
+    """Assign free copies to waiting readers, for each of these items that has a queue."""
+    wanted = set(Loan.objects.filter(state__in=WAITING_STATES, item__kind=ItemKind.BOOK).values_list("item", flat=True))
+    # Items are locked in key order, to avoid deadlocks.
+    for key in sorted(wanted.intersection(items)):
+        assign_free_copies(lock_item(key), now)
+
+
+def _request_home_delivery(loan: Loan, now: datetime, *, back: bool = False) -> None:
+    if loan.person:
+        publish_event(BringingWanted(str(loan.person.uuid), loan.station.facility.name, back, now))
+
+
+def _cancel_home_delivery(loan: Loan, now: datetime) -> None:
+    """Cancel a borrower's home delivery unless another loan from the same station still needs it."""
+    if not loan.to_door or loan.person is None:
+        return
+    if not Loan.objects.filter(
+        person=loan.person, station=loan.station_id, to_door=True, state__in=HOLDING_STATES
+    ).exists():
+        publish_event(BringingCalledOff(str(loan.person.uuid), loan.station.facility.name, now))
+
+
+def request_home_collection(*, loan: Loan, by: Viewer, now: datetime) -> None:
+    """Ask for a neighbour to collect a borrowed book from the borrower's home."""
+    with transaction.atomic():
+        loan = lock_loan(loan, by, now, hers_too=True)
+        require(loan.state == State.OUT and loan.item.is_book, _("这本书现在没有借出去。"))
+        require(loan.person and not loan.person.left_on, _("借的人已经不在这里住了。"))
+        loan.to_door = True
+        loan.save(update_fields=["to_door"])
+        _request_home_delivery(loan, now, back=True)
+
+
+def close_loan(loan: Loan, state: str, now: datetime, why: str = "") -> None:
+    """End a loan whose item is locked, which starts the period after which the borrower is anonymised."""
+    loan.state, loan.why, loan.closed_at = state, why, now
+    loan.save(update_fields=["state", "why", "closed_at", "answer", "out_at"])
+    _cancel_home_delivery(loan, now)
+
+
+def require_no_competing_request(rows: list[Loan], by: Viewer, now: datetime) -> None:
+    """Refuse if the keeper who ends these dates of somebody's request has requested one of them too."""
+    own = [one for one in loans.list_open_loans(rows[0].item) if is_actor_person(one.person, by)] if rows else []
+    require(
+        not any(loans.list_competing_requests(one, own, now) for one in rows), _("您自己也要借这一天，请别人来答复。")
+    )
+
+
+def cancel_loan_request(*, loan: Loan, by: Viewer, now: datetime, whole: bool = False) -> None:
+    """Cancel one date of a loan request, or with `whole` every date that is still to come.
+
+    The borrower is notified if a keeper cancels on her behalf.
+    """
+    with transaction.atomic():
+        loan = lock_loan(loan, by, now, hers_too=True)
+        rows = Loan.objects.filter(series=loan.series, state__in=WAITING_STATES)
+        ended = list(rows if whole else rows.filter(pk=loan.pk))
+        if not is_actor_person(loan.person, by):
+            require_no_competing_request(ended, by, now)
+        for one in ended:
+            close_loan(one, State.DROPPED, now)
+        if ended:
+            if not rows.all().exists():
+                notices.withdraw_loan_notices(loan, now)
+            notices.notify_borrower(loan, notices.DROPPED, now, by=by)
+        assign_free_copies(loan.item, now)

@@ -1,0 +1,238 @@
+"""A keeper's pages for travelling book boxes and stocktaking."""
+
+from __future__ import annotations
+
+from typing import Any
+from uuid import UUID
+
+from django.contrib import messages
+from django.db.models import Count, Q
+from django.http import Http404, HttpResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.sharing.actions import boxes, stocktaking
+from mulin.apps.sharing.desk.counter import describe_box_status
+from mulin.apps.sharing.desk.links import build_counter_link, build_station_pdf_link
+from mulin.apps.sharing.forms import BoxForm, BulkScanForm, FinishStocktakeForm
+from mulin.apps.sharing.models import WAITING_STATES, Box, Copy, Item, Station, Stocktake
+from mulin.apps.sharing.queries import scanning, stations
+from mulin.apps.sharing.queries import stocktaking as stocktaking_queries
+from mulin.core import gate
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.notifications.arrangements_desk import add_dependency_check
+from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
+from mulin.core.workbench import (
+    Action,
+    ActionSubject,
+    Cell,
+    Column,
+    Export,
+    Link,
+    Listing,
+    ListTab,
+    Record,
+    choose_base_template,
+    serve_action,
+    serve_list,
+    serve_record,
+)
+from mulin.core.workbench.action_pages import get_requested_action
+
+SHOWN = 30
+JOINS = ("station__facility", "target__facility")
+
+
+def _build_box_state_cell(box: Box) -> Cell:
+    if box.sent_at:
+        return Cell(_("运送中"), style="state state--doing")
+    return (
+        Cell(_("装箱中"), style="state state--waiting") if box.target else Cell(_("已到站"), style="state state--done")
+    )
+
+
+@declare_page_access(signed_in=True, post=True)
+def list_book_boxes(request: Request, uuid: UUID) -> HttpResponse:
+    """List the book boxes that are at a station, have left it or are coming to it."""
+    viewer, now = request.viewer, timezone.now()
+    station = stations.get_managed_station_or_404(viewer, uuid, now)
+
+    def build_form(*sent: Any) -> BoxForm:
+        form = BoxForm(*sent)
+        form.set_queryset("target", stations.list_active_stations(to_local_date(now)).exclude(pk=station.pk))
+        return form
+
+    new = Action(
+        _("新建书箱"),
+        lambda form: reverse(
+            "sharing:box", args=[boxes.create_book_box(station=station, by=viewer, now=now, **form.cleaned_data).uuid]
+        ),
+        build_form,
+        note=_("装好以后，在“借还登记”扫箱码即发出；对方再扫一次即签收。"),
+        icon="plus",
+    )
+    rows = gate.filter_visible(Box.objects.filter(Q(station=station) | Q(target=station)), viewer, "list")
+    coming = Q(target=station, sent_at__isnull=False)
+    shown = rows.filter(coming) if request.GET.get("view") == "coming" else rows
+    listing = Listing(
+        title=gettext_lazy("流动书箱"),
+        parent=build_counter_link(station),
+        layout=choose_base_template(viewer),
+        rows=shown.select_related(*JOINS).annotate(count=Count("copies")).order_by("-pk"),
+        views=[ListTab(_("全部")), ListTab(_("待签收"), "?view=coming", rows.filter(coming).count())],
+        columns=[
+            Column(
+                gettext_lazy("箱码"),
+                lambda box: Cell(box.barcode, reverse("sharing:box", args=[box.uuid])),
+                sort="barcode",
+            ),
+            Column(gettext_lazy("状态"), _build_box_state_cell),
+            Column(gettext_lazy("所在借用点"), lambda box: str(box.station)),
+            Column(gettext_lazy("送往"), lambda box: str(box.target or "")),
+            Column(gettext_lazy("册数"), "count", sort="count", numeric=True),
+            Column(gettext_lazy("发出时间"), "sent_at", sort="sent_at"),
+        ],
+        export=Export(NOBODY),
+        actions={"new": new},
+        primary="new",
+        default_post="new",
+    )
+    return serve_list(request, listing)
+
+
+def _pack_scanned_copies(request: Request, box: Box, form: BulkScanForm, *, out: bool) -> None:
+    found = {text: scanning.find_copies_by_code(text, box.station) for text in form.cleaned_data["scans"]}
+    copies = [some[0] for some in found.values() if len(some) == 1]
+    left = boxes.pack_box(box=box, copies=copies, out=out, by=request.viewer, now=timezone.now())
+    if unclear := [text[:40] for text, some in found.items() if len(some) != 1]:
+        messages.warning(request, _("这些条码不认识，或者不止一件：%(codes)s") % {"codes": _("、").join(unclear)})
+    if left:
+        names = _("、").join(str(copy.item) for copy in left)
+        messages.warning(request, _("没有装进去（不是这里架上的书，或者给读者留着）：%(names)s") % {"names": names})
+
+
+@declare_page_access(signed_in=True, post=True)
+def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
+    """Show one book box to the keepers of its sending and receiving stations."""
+    viewer, now = request.viewer, timezone.now()
+    row = gate.get_visible_or_404(Box.objects.select_related(*JOINS), viewer, "read", uuid=uuid)
+    ends = [
+        one for one in stations.list_managed_stations(viewer, to_local_date(now)) if one in (row.station, row.target)
+    ]
+    if not ends:
+        raise Http404
+    own_end = row.target if row.sent_at else row.station
+    here: Station = own_end if own_end and own_end in ends else ends[0]
+    packs, listed = row.station in ends and not row.sent_at, reverse("sharing:boxes", args=[here.uuid])
+
+    def build_target_form(*sent: Any) -> BoxForm:
+        form = BoxForm(*sent)
+        form.set_queryset("target", stations.list_active_stations(to_local_date(now)))
+        form.set_queryset("fill", None)
+        return form
+
+    def move(_form: object) -> str:
+        messages.success(
+            request, describe_box_status(*boxes.send_or_receive_box(box=row, station=here, by=viewer, now=now))
+        )
+        return listed
+
+    actions = {
+        "move": Action(
+            _("签收书箱") if row.sent_at else _("发出书箱"),
+            move,
+            offered=own_end in ends and row.target is not None,
+            success="",
+            icon="send",
+            note=_("发出和签收都记入公开台账。运送期间箱里的书不能借，签收以后即可外借。"),
+        ),
+        "pack": Action(
+            _("扫码装箱"),
+            lambda form: _pack_scanned_copies(request, row, form, out="out" in request.POST),
+            BulkScanForm,
+            offered=packs,
+            success="",
+            icon="plus",
+            note=_("只能装本借用点架上、没有人预约的书。"),
+        ),
+        "unpack": Action(
+            _("扫码取出"),
+            lambda form: _pack_scanned_copies(request, row, form, out=True),
+            BulkScanForm,
+            offered=packs,
+            success="",
+            icon="minus",
+            note=_("取出的书留在本借用点。"),
+        ),
+        "target": Action(
+            _("更改目的地"),
+            lambda form: boxes.set_box_destination(box=row, target=form.cleaned_data["target"], by=viewer, now=now),
+            build_target_form,
+            offered=row.station in ends,
+            icon="route",
+            note=_("由新的目的地签收。"),
+        ),
+    }
+    copies = Copy.objects.filter(box=row).select_related("item").order_by("item__shelf", "pk")
+    record = Record(
+        title=_("书箱 %(code)s") % {"code": row.barcode},
+        url=request.path,
+        parent=Link(_("流动书箱"), listed),
+        layout=choose_base_template(viewer),
+        template="sharing/box.html",
+        facts="sharing/box_facts.html",
+        context=lambda: {"box": row, "copies": list(copies), "state": _build_box_state_cell(row)},
+    )
+    links = [build_station_pdf_link(_("打印标签"), here, "labels", box=row.barcode)]
+    return serve_record(request, record, actions, next_step="move" if row.target else "target", links=links)
+
+
+@declare_page_access(signed_in=True, post=True)
+def show_stocktake(request: Request, uuid: UUID) -> HttpResponse:
+    """Take shelf scans for a stocktake, over several days if needed, and show what is missing or misplaced."""
+    viewer, now = request.viewer, timezone.now()
+    station = stations.get_managed_station_or_404(viewer, uuid, now)
+    if get_requested_action(request) == "finish":
+        finish = Action(
+            _("结束盘点"),
+            lambda form: stocktaking.finish_stocktake(station=station, by=viewer, now=now, **form.cleaned_data),
+            FinishStocktakeForm,
+            note=_("已盘和未找到的件数记入公开台账。再扫码就是新的一次盘点。"),
+        )
+        subject = ActionSubject(
+            title=_("盘点"), url=request.path, parent=build_counter_link(station), layout=choose_base_template(viewer)
+        )
+        running = stocktaking_queries.find_running_stocktake(station)
+        unseen = (
+            Item.objects.filter(
+                pk__in=stocktaking_queries.list_missing_copies(running).values("item"), loans__state__in=WAITING_STATES
+            )
+            if running
+            else ()
+        )
+        return serve_action(request, subject, add_dependency_check(request, finish, *set(unseen)), "finish")
+    form = BulkScanForm(*((request.POST, request.FILES) if request.method == "POST" else ()))
+    if form.is_valid():
+        with refusal_as_form_error(form):
+            scans = form.cleaned_data["scans"]
+            for copy in (
+                stocktaking.record_stocktake_scans(station=station, scans=scans, by=viewer, now=now) if scans else []
+            ):
+                messages.info(request, _("%(thing)s原来就在架上，已经改过来了。") % {"thing": copy.item})
+            return redirect("sharing:stocktake", uuid)
+    latest = list(Stocktake.objects.filter(station=station).select_related("station").order_by("-pk")[:5])
+    running = next((one for one in latest if one.ended_at is None), None)
+    context = {"station": station, "form": form, "running": running, "past": [one for one in latest if one.ended_at]}
+    if running:
+        missing = stocktaking_queries.list_missing_copies(running)
+        context |= {
+            "found": stocktaking_queries.compute_stocktake_findings(running),
+            "missing": missing[:SHOWN],
+            "missing_count": missing.count(),
+        }
+    return render(request, "sharing/stocktake.html", context, status=get_form_status_code(request))

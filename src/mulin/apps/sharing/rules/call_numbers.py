@@ -1,0 +1,82 @@
+"""The 22 main classes of the Chinese Library Classification (中图法), and the order in which call numbers stand."""
+
+from __future__ import annotations
+
+import re
+from functools import cache
+
+from django.utils.translation import get_language, gettext
+from django.utils.translation import gettext_lazy as _
+
+from mulin.core.parsing import normalize_input
+from mulin.core.refusals import Refusal
+
+CLASSES = {
+    "A": _("马列主义、毛泽东思想、邓小平理论"),
+    "B": _("哲学、宗教"),
+    "C": _("社会科学总论"),
+    "D": _("政治、法律"),
+    "E": _("军事"),
+    "F": _("经济"),
+    "G": _("文化、科学、教育、体育"),
+    "H": _("语言、文字"),
+    "I": _("文学"),
+    "J": _("艺术"),
+    "K": _("历史、地理"),
+    "N": _("自然科学总论"),
+    "O": _("数理科学和化学"),
+    "P": _("天文学、地球科学"),
+    "Q": _("生物科学"),
+    "R": _("医药、卫生"),
+    "S": _("农业科学"),
+    "T": _("工业技术"),
+    "U": _("交通运输"),
+    "V": _("航空、航天"),
+    "X": _("环境科学、安全科学"),
+    "Z": _("综合性图书"),
+}
+_CALL_NUMBER = re.compile(r"(T[A-Z]|[A-Z])([-0-9][-0-9.()=:+\"<>]*)?(/[!-~]+)?")
+LONGEST = 40
+
+
+@cache
+def _map_class_names_to_letters(_language: str) -> dict[str, str]:
+    """Return a map from each accepted name of a main class to its letter, cached per language."""
+    return {
+        word.upper(): letter
+        for letter, name in CLASSES.items()
+        for word in (letter, f"{letter} {name}", str(name), *str(name).split("、"))
+    }
+
+
+def parse_call_number(text: str) -> str:
+    """Normalise a typed call number; the name of a main class stands for its letter.
+
+    >>> parse_call_number("ｉ247.5 ／ 12"), parse_call_number("TP311 8"), parse_call_number("医药"), parse_call_number("I 文学")
+    ('I247.5/12', 'TP311/8', 'R', 'I')
+    """
+    written = normalize_input(text).upper()
+    if not written:
+        return ""
+    if not _CALL_NUMBER.fullmatch(written) and (
+        letter := _map_class_names_to_letters(get_language()).get(written.removesuffix("类").strip())
+    ):
+        return letter
+    written = re.sub(r"(?<=\d) +(?=[0-9A-Z])", "/", written, count=1).replace(" ", "")
+    if len(written) > LONGEST or written[0] not in CLASSES or not _CALL_NUMBER.fullmatch(written):
+        said = gettext("看不出“%(text)s”是哪一类。请写中图法的字母或者索书号，像 I 或者 I247.5/12；也可以空着。")
+        raise Refusal(said % {"text": text[:LONGEST]})
+    return written
+
+
+def compute_shelf_key(call: str) -> str:
+    """Return a key that sorts call numbers in shelf order: class by character, then book number by value.
+
+    It is all digits, so that every database sorts it alike.
+
+    >>> sorted(["I25", "I247.5/12", "I247.5/9", "I247.57", "I-49", "I"], key=compute_shelf_key)
+    ['I', 'I-49', 'I247.5/9', 'I247.5/12', 'I247.57', 'I25']
+    """
+    number, _slash, book = call.partition("/")
+    book = re.sub(r"\d+", lambda digits: digits[0].zfill(5), book)
+    return "".join(f"{ord(sign) - 32:02}" for sign in f"{number.replace('.', '')} {book}".strip())[:160]

@@ -1,0 +1,81 @@
+"""Staff tasks of lending stations, which name the station but never a reader or a book."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import datetime, timedelta
+from typing import Any
+from uuid import UUID
+
+from django.db.models import Min, Q, QuerySet
+from django.urls import reverse
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.sharing.models import Box, ItemKind, Loan
+from mulin.apps.sharing.queries.loans import build_overdue_filter
+from mulin.apps.sharing.queries.stations import LEND_PERMISSION
+from mulin.core.gate import Viewer
+from mulin.core.records import tasks
+from mulin.core.records.days import to_local_date
+
+ASKED = Q(state=Loan.State.ASKED) & ~Q(item__kind=ItemKind.BOOK)
+
+
+def _group_loans_by_station(viewer: Viewer, rows: Q) -> QuerySet[Any]:
+    """Return one row for each station with matching loans; the task takes the earliest loan's day."""
+    return (
+        Loan.objects.filter(viewer.build_scope_filter(LEND_PERMISSION, "station__place_path"), rows)
+        .values("station")
+        .annotate(Min("pk"))
+    )
+
+
+def _list_incoming_boxes(viewer: Viewer, _now: datetime) -> QuerySet[Box]:
+    return Box.objects.filter(viewer.build_scope_filter(LEND_PERMISSION, "target__place_path"), sent_at__isnull=False)
+
+
+def _make_station_url_builder(name: str, query: str = "") -> Callable[[str], str]:
+    return lambda key: reverse(f"sharing:{name}", args=[UUID(key)]) + query
+
+
+def register_tasks() -> None:
+    station: dict[str, Any] = {
+        "text": "station__facility__name",
+        "key": "station__uuid",
+        "place": "station__place_path",
+    }
+    tasks.register(
+        tasks.TaskType(
+            "sharing.asked",
+            _("审核借用申请"),
+            LEND_PERMISSION,
+            lambda viewer, _now: _group_loans_by_station(viewer, ASKED),
+            day=Min("asked_at"),
+            due=lambda day: day + timedelta(days=1),
+            url=_make_station_url_builder("loans", "?pile=asked"),
+            **station,
+        ),
+        tasks.TaskType(
+            "sharing.late",
+            _("催还借用"),
+            LEND_PERMISSION,
+            lambda viewer, now: _group_loans_by_station(viewer, build_overdue_filter(to_local_date(now))),
+            day=Min("due_on"),
+            due=lambda day: day + timedelta(days=14),
+            url=_make_station_url_builder("loans", "?pile=late"),
+            covers=("sharing.Loan.due_on", "sharing.Loan.ends_at"),
+            **station,
+        ),
+        tasks.TaskType(
+            "sharing.box",
+            _("签收书箱"),
+            LEND_PERMISSION,
+            _list_incoming_boxes,
+            day="sent_at",
+            due=lambda day: day + timedelta(days=7),
+            text="target__facility__name",
+            key="target__uuid",
+            url=_make_station_url_builder("boxes", "?view=coming"),
+            place="target__place_path",
+        ),
+    )

@@ -1,0 +1,271 @@
+"""Filling count tables: each label denotes a set of residents, and a cell counts the row-column overlap."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass
+from functools import cached_property
+
+from django.http import QueryDict
+from django.utils.translation import gettext as _
+
+from mulin.apps.sheets.queries.form_loading import OpenForm
+from mulin.apps.sheets.rules import labels
+from mulin.apps.sheets.rules.labels import Measure
+from mulin.apps.sheets.rules.setup import AS_LABELLED, COUNT, Slot
+from mulin.apps.sheets.rules.value_formats import Word, find_matching_choice
+from mulin.core import gate
+from mulin.core.people.facts import Condition, Selection, SelectionCount
+from mulin.core.people.facts.households import build_household_key
+from mulin.core.people.models import Mark
+from mulin.core.places import grids
+from mulin.core.places.models import Grid, Place
+from mulin.core.places.normalization import build_name_key
+from mulin.core.places.queries import get_community_path, list_communities
+from mulin.core.refusals import catch_refusal
+
+HOUSEHOLDS = "households"  # in the query of a count
+AREAS = ("community", "grid")
+_AREA_NAME = re.compile(".+(?:社区|村|居委会|村委会|网格)|网格.+")
+EVERYBODY = re.compile("总人口|实有人口|常住人口")  # labels to which the title adds nothing
+_ALL = re.compile("总[人户]数|(?:人口|居民)总数")
+_UNITS = {"": None, "人": False, "名": False, "户": True}
+
+
+@dataclass(frozen=True)
+class CountCell:
+    """A cell of a count table. Without a `count` it stays empty; `why` and `elsewhere` give the reason."""
+
+    count: SelectionCount | None = None
+    why: str = ""
+    elsewhere: bool = False
+
+
+def list_area_conditions(measure: Measure | None) -> list[Condition]:
+    """Return a measure's conditions on community and grid."""
+    return [one for one in measure.conditions if one.key in AREAS] if measure else []
+
+
+def _resolve_total_labels(slots: Sequence[Slot], measures: list[Measure | None]) -> list[Measure | None]:
+    """Interpret a bare 合计 by its neighbours: the sum of age bands, everybody beside 男 and 女, else unknown."""
+    is_total = [
+        one == Measure() and bool(re.fullmatch("[合总小]计", slot.label))
+        for slot, one in zip(slots, measures, strict=True)
+    ]
+    others = [one for one, total in zip(measures, is_total, strict=True) if not total]
+    conditions = [condition for one in others if one for condition in one.conditions]
+    keys, total = {one.key for one in conditions}, None
+    if keys == {"age"} and all(one and len(one.conditions) == 1 for one in others if one is not None):
+        total = Measure((Condition("age", tuple(dict.fromkeys(one.values[0] for one in conditions))),))
+    elif not others or keys & {"sex", "age"}:
+        total = Measure()
+    return [total if totalled else one for one, totalled in zip(measures, is_total, strict=True)]
+
+
+class ResidentCounter:
+    """A counter of residents for one form's table, which queries the roll once per distinct condition."""
+
+    def __init__(self, opened: OpenForm) -> None:
+        self.opened = opened
+        self.vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
+        self.communities: list[Place] = list(list_communities())
+        self.grids: list[Grid] = grids.sort_grids(Grid.objects.all())
+        self._sets: dict[Condition, tuple[set[int], set[int]] | None] = {}
+
+    @cached_property
+    def residents(self) -> dict[int, tuple[str, str, object]]:
+        """Return the community, grid and household of each resident at the place on the reference date."""
+        rows, known = self.opened.select_residents().run(self.opened.viewer, self.opened.now).people, grids.GridMap()
+        return {
+            pk: (get_community_path(path), known.get_filter_value(path), build_household_key(household, place, kind))
+            for pk, path, household, place, kind in rows.values_list(
+                "pk", "place_path", "household", "place", "place__kind"
+            )
+        }
+
+    @cached_property
+    def homes_with_marks(self) -> set[str]:
+        """Return the communities that record marks at all; elsewhere the absence of a mark means nothing."""
+        paths = gate.filter_visible(Mark.objects.all(), self.opened.viewer, "list").values_list(
+            "person__place_path", flat=True
+        )
+        return {get_community_path(path) for path in paths.order_by().distinct()}
+
+    def _parse_area_label(self, text: str, within: str) -> Condition | None:
+        names = {one.name: one.path for one in self.communities}
+        if name := find_matching_choice(Word(text), list(names)):
+            return Condition("community", (names[name],))
+        homes = {one.path: one.name_key for one in self.communities if one.path.startswith(within)}
+        found = [
+            one
+            for one in self.grids
+            if one.place_path in homes
+            and ("网格" in text or text == one.name)
+            and one.name_key == grids.normalize_grid_name(build_name_key(text).removeprefix(homes[one.place_path]))
+        ]
+        return Condition("grid", (str(found[0].uuid),)) if len(found) == 1 else None
+
+    def parse_slot_measure(self, slot: Slot) -> Measure | None:
+        """Return the residents that a row or column counts; None if it stays empty or is not understood."""
+        source = self.opened.setup.get(slot).source
+        if source.startswith(COUNT):
+            query = QueryDict(source.removeprefix(COUNT))
+            return Measure(Selection.from_query(query).conditions, True if HOUSEHOLDS in query else None)
+        said = re.fullmatch(r"[(（]?(?:单位[:：])?(.{1,2}?)[)）]?", slot.hint)
+        unit = slot.unit or (said[1] if said and not re.search(r"\d|必填", said[1]) else "")
+        if source != AS_LABELLED or not slot.heads or unit not in _UNITS:
+            return None
+        measure, within = Measure(), self.opened.place.path
+        heads = [one for one in slot.heads[:-1] if not labels.GROUP.fullmatch(one)] + [slot.heads[-1]]
+        if re.search("年龄|老年人|老人|高龄", "".join((self.opened.form.title, *heads))):
+            heads = [*heads[:-1], labels.add_years(heads[-1])]
+        for head in (*heads, *labels.list_asides(slot.printed, slot.heads)):
+            if area := self._parse_area_label(head, within):
+                part: Measure | None = Measure((area,))
+                within = area.values[0] if area.key == "community" else within
+            else:
+                part = Measure() if labels.TOTAL.fullmatch(head) else labels.parse_count_label(head, self.vocabulary)
+            if part is None:
+                return None
+            measure = measure.combine_with(part)
+        return measure.combine_with(Measure((), _UNITS[unit]))
+
+    def parse_axis_measures(self, slots: Sequence[Slot]) -> list[Measure | None]:
+        """Parse all row or all column labels. One total among areas is their sum; several totals are unknown."""
+        measures = labels.separate_age_bands([self.parse_slot_measure(slot) for slot in slots])
+        areas = [found[-1] for measure in measures if (found := list_area_conditions(measure))]
+        if not areas and not any(slot.heads and _AREA_NAME.fullmatch(slot.heads[-1]) for slot in slots):
+            return _resolve_total_labels(slots, measures)
+        totals = [one for one in measures if one == Measure()]
+        own = tuple(
+            dict.fromkeys(value for area in areas for value in area.values if self.is_within_place(area.key, value))
+        )
+        known = len(totals) == 1 and len({area.key for area in areas}) == 1 and own
+        total = Measure((Condition(areas[0].key, own),)) if known else None
+        return [total if one == Measure() and areas else one for one in measures]
+
+    def is_within_place(self, key: str, value: str) -> bool:
+        """Return whether a community or grid lies in the place that the form is filled for."""
+        path = value if key == "community" else next((g.place_path for g in self.grids if str(g.uuid) == value), "")
+        return path.startswith(self.opened.place.path)
+
+    def _load_matching_residents(self, condition: Condition) -> tuple[set[int], set[int]] | None:
+        """Return the ids that meet a condition and those with unknown data; None if the viewer may not ask."""
+        if condition.key in AREAS:
+            index = AREAS.index(condition.key)
+            met = {pk for pk, home in self.residents.items() if home[index] in condition.values}
+            homes = {self.residents[pk][0] for pk in met} if condition.key == "grid" else set()
+            # Residents with neither grid nor door could be in any grid of their community, so they count as
+            # unknown.
+            vague = (
+                pk
+                for pk, (path, grid, door) in self.residents.items()
+                if path in homes and grid == grids.NO_GRID and not door
+            )
+            return met, set(vague)
+        with catch_refusal():
+            result = self.opened.select_residents(condition).run(self.opened.viewer, self.opened.now)
+            return set(result.people.values_list("pk", flat=True)), set(result.uncounted.values_list("pk", flat=True))
+        return None
+
+    def _get_matching_residents(self, condition: Condition) -> tuple[set[int], set[int]] | None:
+        if condition not in self._sets:
+            self._sets[condition] = self._load_matching_residents(condition)
+        return self._sets[condition]
+
+    def count_cell(self, measure: Measure | None) -> CountCell:
+        """Count one cell; the result is unknown, not 0, if the roll has no residents or no such data there."""
+        if measure is None:
+            return CountCell(why=_("看不出要统计什么，或者档案里没有这一项"))
+        areas = list_area_conditions(measure)
+        if any(not self.is_within_place(area.key, value) for area in areas for value in area.values):
+            return CountCell(why=_("不在本次填报的范围内"), elsewhere=True)
+        sets = {one: found for one in measure.conditions if (found := self._get_matching_residents(one))}
+        if len(sets) < len(measure.conditions):
+            return CountCell(why=_("没有权限，或者这一项已经停用"))
+        there = set(self.residents).intersection(*(sets[area][0] for area in areas))
+        if not there:
+            return CountCell(why=_("档案里没有这里的居民"))
+        return self._count_within_area(measure, there, sets)
+
+    def _count_within_area(
+        self, measure: Measure, there: set[int], sets: dict[Condition, tuple[set[int], set[int]]]
+    ) -> CountCell:
+        homes = {self.residents[pk][0] for pk in there}
+        neighbours = self._list_community_residents(frozenset(homes))
+        # The fact is recorded for nobody in these communities, so 0 would be a false figure.
+        if any(neighbours <= unknown for one, (_met, unknown) in sets.items() if one.key not in AREAS):
+            return CountCell(why=_("档案里还没有登记这一项"))
+        if any(one.key.startswith("mark") for one in sets) and not homes & self.homes_with_marks:
+            return CountCell(why=_("档案里还没有登记这一项"))
+        met = there.intersection(*(found[0] for found in sets.values()))
+        possible = neighbours.intersection(*(found[0] | found[1] for found in sets.values()))
+        number, uncounted = len(met), len(possible - met)
+        if measure.households:
+            keys = [self.residents[pk][2] for pk in met]
+            number, uncounted = len(set(keys) - {None}), uncounted + keys.count(None)
+            if keys and not number:
+                return CountCell(why=_("档案里还没有登记门牌"))
+        selection = self.opened.select_residents(*measure.conditions)
+        return CountCell(SelectionCount(number, uncounted, selection.url, selection.uncounted_url))
+
+    def _list_community_residents(self, homes: frozenset[str]) -> set[int]:
+        found = self._get_matching_residents(Condition("community", tuple(sorted(homes))))
+        return found[0] if found else set()
+
+    def get_title_measure(self, measures: Sequence[Measure | None]) -> Measure:
+        """Return the title's conditions; a whole-population table drops those that its labels also state."""
+        names = [slot.label for slot in self.opened.slots if not slot.blank]
+        general = any(map(EVERYBODY.search, names))
+        spoken = {one.key for measure in measures if measure and general for one in measure.conditions}
+        conditions = Selection.from_query(self.opened.setup.query or "").conditions
+        if any(map(_ALL.fullmatch, names)) and any(one and one.conditions == conditions for one in measures):
+            return Measure()  # 总人数 beside 60岁以上人数 is more than the old people of the title
+        return Measure(tuple(one for one in conditions if one.key not in spoken))
+
+    def leans_on_title(self, across: Sequence[Measure | None], down: Sequence[Measure | None]) -> bool:
+        """Whether a cell has no more than a place, a sex and an age, and no label says that all residents are meant."""
+
+        def has_plain(measures: Sequence[Measure | None]) -> bool:
+            return any(one and all(part.key in {*AREAS, "sex", "age"} for part in one.conditions) for one in measures)
+
+        general = any(EVERYBODY.search(slot.label) for slot in self.opened.slots if not slot.blank)
+        return not general and has_plain(across) and (not down or has_plain(down))
+
+    def read_part(self, label: str) -> Measure | None:
+        """Return whom the label of a part of a list means."""
+        area = self._parse_area_label(label, self.opened.place.path)
+        return Measure((area,)) if area else labels.parse_count_label(label, self.vocabulary, title=True)
+
+    def find_members(self, measure: Measure | None) -> set[int] | None:
+        """Return the residents who meet a measure; None if it says nothing, or cannot be asked."""
+        sets = [self._get_matching_residents(one) for one in measure.conditions] if measure else []
+        known = [one[0] for one in sets if one]
+        return set.intersection(*known) if known and len(known) == len(sets) else None
+
+    def list_area_rows(self, *, by_grid: bool) -> list[tuple[Measure, str, str]]:
+        """Return a measure, community name and grid name for each area, for a table without row labels."""
+        here = {one.path: one.name for one in self.communities if one.path.startswith(self.opened.place.path)}
+        if not by_grid:
+            return [(Measure((Condition("community", (path,)),)), name, "") for path, name in here.items()]
+        found = (one for one in self.grids if one.place_path in here)
+        return [(Measure((Condition("grid", (str(one.uuid),)),)), here[one.place_path], one.name) for one in found]
+
+    def describe_measure(self, measure: Measure | None) -> str:
+        """Describe in words the residents that a label was interpreted as."""
+        if measure is None:
+            return ""
+        with catch_refusal():
+            words = Selection(measure.conditions).run(self.opened.viewer, self.opened.now).describe()
+            return _("%(who)s（按户统计）") % {"who": words} if measure.households else words
+        return _("不在本次填报的范围内")
+
+
+def build_cell_measure(title: Measure, row: Measure | None, column: Measure | None) -> Measure | None:
+    """Combine title, row and column into a cell's measure; labels override the title's conditions."""
+    if row is None or column is None:
+        return None
+    own = (*row.conditions, *column.conditions)
+    added = (one for one in title.conditions if one.key not in {condition.key for condition in own})
+    return Measure(tuple(dict.fromkeys((*added, *own))), bool(row.households or column.households))

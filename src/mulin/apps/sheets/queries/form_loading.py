@@ -1,0 +1,175 @@
+"""Opening a form's file: finding its table and combining it with a setup, a place and a date."""
+
+from __future__ import annotations
+
+import io
+import re
+import zipfile
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from datetime import date, datetime
+from decimal import Decimal
+from functools import cached_property
+from typing import Any, cast
+
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.sheets.rules.setup import FormSetup, RowMode, Slot, list_form_slots
+from mulin.core.exports import row_sources
+from mulin.core.gate import Viewer
+from mulin.core.people import facts
+from mulin.core.people.facts import Condition, Fact, Selection
+from mulin.core.places.models import Kind, Place
+from mulin.core.records.attachments import BadFile
+from mulin.engines.workbook import BadWorkbookError, Document, Layout, Workbook, read_form
+
+FILL_PERMISSION = "people.edit"
+MOBILE_DIGITS = 11
+REFUSALS = {
+    "xls": gettext_lazy(
+        "这是旧格式的 .xls 文件。请用 Excel 或 WPS 打开，点“文件”→“另存为”，类型选 .xlsx，再上传新文件。"
+    ),
+    "doc": gettext_lazy(
+        "这是旧格式的 Word 文件。请用 Word 或 WPS 打开，点“文件”→“另存为”，类型选 .docx，再上传新文件。"
+    ),
+    "macro": gettext_lazy(
+        "这个文件带有宏，不能填。请另存为不带宏的 .xlsx 或 .docx 再上传；如果上级要求保留宏，只能手工填。"
+    ),
+    "encrypted": gettext_lazy("这个文件设了打开密码。请先去掉密码，另存一份再上传。"),
+    "too-large": gettext_lazy("这个文件太大了。请删掉用不着的工作表和图片再上传。"),
+    "not-xlsx": gettext_lazy("打不开这个文件。请上传 .xlsx 表格或 .docx 文档；文件损坏的，请重新另存一份。"),
+    "no-table": gettext_lazy("文件里没有找到可以填的表格。表格要有一行列名，例如“姓名”“性别”“身份证号”。"),
+}
+_PERSONAL_NUMBER = re.compile(r"(?<![\d.])(?:\d{6}(?:19|20)\d{9}[\dXx]|\d{6}\*{4,}\d{3}[\dXx]|1[3-9]\d{9})(?!\d)")
+
+
+def parse_form_file(data: bytes, setup: FormSetup, viewer: Viewer) -> Layout | Document:
+    """Parse the layout of an Excel or Word form; raise `BadFile` if it cannot be filled."""
+    headings = {facts.build_heading_key(one) for fact in facts.list_facts(viewer) for one in fact.headings}
+    headings |= {
+        one for source in row_sources.list_row_sources(viewer) for part in source.columns for one in part.headings
+    }
+    try:
+        return read_form(
+            data,
+            sheet=setup.sheet or None,
+            head_rows=(setup.head_rows[0], setup.head_rows[-1]) if setup.head_rows else None,
+            example_rows=None if setup.example_rows is None else tuple(setup.example_rows),
+            kind=cast("Any", setup.kind or None),
+            knows=lambda heading: facts.build_heading_key(heading) in headings,
+        )
+    except BadWorkbookError as error:
+        raise BadFile(str(REFUSALS[error.reason])) from error
+
+
+def has_identity_number(text: str) -> bool:
+    """Return whether a text contains an identity number."""
+    return any(len(number) > MOBILE_DIGITS for number in _PERSONAL_NUMBER.findall(text))
+
+
+def may_contain_personal_data(data: bytes, form: Layout | Document) -> bool:
+    """Return whether a file may name people: in rows, on another sheet, or by a number outside its examples."""
+    allowed = " ".join(form.notes)
+    if isinstance(form, Layout):
+        if form.kind == "rows" or {"example", "second-table"} & set(form.doubts):
+            return True
+        allowed += " ".join(f" {column.example} {column.hint}" for column in form.columns)
+    elif not any(
+        re.search("姓名|申请人", blank.heading) and not blank.reserved and len(blank.heads) == 1
+        for blank in form.blanks
+    ):
+        return True
+    if form.sheet and _has_names_on_other_sheets(data, form):
+        return True
+    with zipfile.ZipFile(io.BytesIO(data)) as package:
+        parts = [package.read(name).decode("utf-8", "ignore") for name in package.namelist() if name.endswith(".xml")]
+    # Word splits a number over several runs; every other tag ends a text.
+    texts = (re.sub("<[^>]*>", " ", re.sub("<(?!/w:p>)/?w:[^>]*>", "", part)) for part in parts)
+    return any(number not in allowed for text in texts for number in _PERSONAL_NUMBER.findall(text))
+
+
+def _has_names_on_other_sheets(data: bytes, form: Layout | Document) -> bool:
+    """Return whether another worksheet, even a hidden one, has entries under a name heading."""
+    for sheet in Workbook(data).sheets:
+        names: set[int] = set()
+        for row in sorted(sheet.cells) if sheet.name != form.sheet else ():
+            texts = {column: "".join(str(sheet.read_raw(row, column) or "").split()) for column in sheet.cells[row]}
+            if any(texts.get(column) for column in names):
+                return True
+            names |= {column for column, text in texts.items() if text.endswith("姓名")}
+    return False
+
+
+@dataclass(frozen=True)
+class OpenForm:
+    """A parsed form being filled by one viewer for a place and date. `answers` come from `models.Fill`."""
+
+    data: bytes
+    form: Layout | Document
+    setup: FormSetup
+    place: Place
+    day: date
+    viewer: Viewer
+    now: datetime
+    answers: Mapping[str, str] = field(default_factory=dict)
+
+    @cached_property
+    def slots(self) -> list[Slot]:
+        """Return the form's fillable slots: columns, labelled rows and blanks."""
+        return list_form_slots(self.form)
+
+    @property
+    def layout(self) -> Layout | None:
+        """Return the form's table layout, or None for a one-person form."""
+        return self.form if isinstance(self.form, Layout) else None
+
+    @property
+    def came_filled(self) -> bool:
+        """Return whether the sheet arrived with people or figures, which `FormSetup.replace_rows` removes."""
+        if self.layout is None or self.layout.kind != "counts":
+            return self.layout is not None and self.layout.kind == "rows"
+        edge = max(self.layout.label_columns, default=0)
+        cells = (cell for row in self.layout.rows for cell in row.values.items())
+        return any(number > edge and isinstance(value, int | Decimal) for number, value in cells)
+
+    @property
+    def has_rows(self) -> bool:
+        """Return whether the sheet arrived with rows that are to be matched and completed."""
+        came_filled = self.layout is not None and self.layout.kind == "rows"
+        return came_filled and not self.setup.replace_rows and self.setup.mode not in {RowMode.ONE, RowMode.COUNTS}
+
+    @property
+    def doubts(self) -> tuple[str, ...]:
+        """Return the engine's doubts about the layout, until a worker has checked them."""
+        return self.layout.doubts if self.layout and not self.setup.checked else ()
+
+    @cached_property
+    def catalogue(self) -> dict[str, Fact]:
+        """Return the resident facts that the viewer may read at the form's place, by key."""
+        return {fact.key: fact for fact in facts.list_facts(self.viewer, self.place.path)}
+
+    @property
+    def source(self) -> row_sources.RowSource | None:
+        """Return the source of the form's rows, if they are not residents and the viewer may use it."""
+        found = (one for one in row_sources.list_row_sources(self.viewer) if one.name == self.setup.source)
+        return next(found, None) if self.setup.mode == RowMode.SOURCE else None
+
+    def select_residents(self, *conditions: Condition) -> Selection:
+        """Return the selection of the place's residents who meet the conditions on the reference date."""
+        home = () if self.place.kind == Kind.STREET else (Condition("community", (self.place.path,)),)
+        return Selection(home, self.day).with_conditions(*conditions)
+
+    @property
+    def selection(self) -> Selection | None:
+        """Return the selection of residents that the form lists, or None if none is chosen yet."""
+        return (
+            None
+            if self.setup.query is None
+            else self.select_residents(*Selection.from_query(self.setup.query).conditions)
+        )
+
+    def find_column_by_source(self, *sources: str) -> Slot | None:
+        """Return the first column filled from one of these sources, preferring earlier sources."""
+        assigned = self.setup.slots
+        columns = [slot for slot in self.slots if slot.column and slot.key in assigned]
+        return next((slot for source in sources for slot in columns if assigned[slot.key].source == source), None)

@@ -1,0 +1,200 @@
+"""Proposing a form's initial setup from the place's last fill, a remembered form or the headings."""
+
+from __future__ import annotations
+
+import calendar
+import re
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import date, datetime
+
+from django.db.models import QuerySet
+
+from mulin.apps.sheets.models import Fill, RememberedForm
+from mulin.apps.sheets.queries.form_loading import OpenForm
+from mulin.apps.sheets.rules import headings, labels
+from mulin.apps.sheets.rules import setup as sources
+from mulin.apps.sheets.rules.setup import (
+    FormSetup,
+    RowMode,
+    Slot,
+    SlotAssignment,
+    hash_form_headings,
+    list_form_slots,
+    strip_dates_from_title,
+)
+from mulin.core.exports import row_sources
+from mulin.core.people import facts
+from mulin.core.people.facts import Selection
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.queries import COMMUNITIES
+from mulin.core.records.days import to_local_date
+
+_WALL = re.compile("公示|张榜|上墙|公布")
+_UNIT = re.compile("(?:填报)?单位(?:名称)?")
+MONTH_DAYS = 30.44
+NAMES = (sources.FACT + "name", sources.FACT + "head_name")
+
+
+def is_for_public_posting(opened: OpenForm, title: str) -> bool:
+    """Return whether a form's title or notes say that the list will be posted publicly."""
+    return bool(_WALL.search(title) or re.search("(?:予|予以)公[示布]|公示期", " ".join(opened.form.notes)))
+
+
+def find_remembered_form(opened: OpenForm, title: str) -> RememberedForm | None:
+    """Return the remembered form with the same headings, preferring the same title, else the newest."""
+    rows = RememberedForm.objects.defer("blank").filter(headings_key=hash_form_headings(list_form_slots(opened.form)))
+    found = list(rows.order_by("-saved_at", "-pk"))
+    return next((one for one in found if one.title_key == strip_dates_from_title(title)), next(iter(found), None))
+
+
+def list_completed_fills(form: RememberedForm | None, place: Place) -> QuerySet[Fill]:
+    """Return the completed fills of a form at a place, newest first."""
+    rows = Fill.objects.filter(form__in=[form] if form else [], place=place, done_at__isnull=False)
+    return rows.defer("file").order_by("-done_at", "-pk")
+
+
+def propose_reference_date(named: date | None, last: tuple[date, date] | None, today: date) -> date:
+    """Propose a form's reference date. `last` is the previous fill's (reference date, completion date).
+
+    The form's own date applies unless it is past and was already used. Then the previous date moves on by
+    the months elapsed, so that people who have died since are not listed again; a month's end stays a
+    month's end.
+    """
+    if last is None or (named and (named > last[0] or named >= today)):
+        return named or today
+    counted, done = last
+    if counted == done and not _is_month_end(counted):
+        return today
+    year, month = divmod(counted.year * 12 + counted.month - 1 + max(0, round((today - done).days / MONTH_DAYS)), 12)
+    length = calendar.monthrange(year, month + 1)[1]
+    return date(year, month + 1, length if _is_month_end(counted) else min(counted.day, length))
+
+
+def propose_date_after_fill(named: date | None, last: Fill | None, now: datetime) -> date:
+    """Propose a form's reference date, given the previous fill of that form."""
+    return propose_reference_date(
+        named, (last.day, to_local_date(last.done_at)) if last and last.done_at else None, to_local_date(now)
+    )
+
+
+def _is_month_end(day: date) -> bool:
+    return day.day == calendar.monthrange(day.year, day.month)[1]
+
+
+def propose_resident_query(opened: OpenForm, *titles: str, counting: bool = False) -> str | None:
+    """Return the resident query implied by the first title that can be understood, or None."""
+    vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
+    places = list(Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES)).values_list("name", flat=True))
+    read = (labels.parse_title_conditions(title, vocabulary, places, counting=counting) for title in titles)
+    conditions = next((one for one in read if one is not None), None)
+    return None if conditions is None else Selection(conditions).to_query().urlencode()
+
+
+def list_titles(opened: OpenForm, title: str) -> tuple[str, ...]:
+    """Return what may say whom a form lists. Among several sheets, the tab may say more than the title: 90岁以上."""
+    several = opened.layout is not None and len(opened.layout.sheets) > 1
+    return (f"{title}:{opened.form.sheet}", title) if several else (title,)
+
+
+def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormSetup:
+    """Return the setup that a form's headings suggest, for the given mode or an inferred one."""
+    slots, texts = list_form_slots(opened.form), " ".join((title, *opened.form.notes))
+    columns, blanks = [slot for slot in slots if not slot.blank], [slot for slot in slots if slot.blank]
+
+    def find(heading: str) -> str:
+        fact = facts.find_fact_by_heading(heading, opened.catalogue.values())
+        return fact.key if fact else ""
+
+    proposed = headings.propose_slot_sources(columns, find)
+    source = _find_row_source(opened, columns, insist=mode == RowMode.SOURCE)
+    mode = mode or _propose_mode(opened, columns, proposed, texts, has_source=source is not None)
+    if mode == RowMode.ONE:
+        proposed = headings.propose_slot_sources(blanks, find)
+    elif mode == RowMode.SOURCE:
+        proposed = headings.map_slots_to_source_columns(columns, source) if source else {}
+    elif mode == RowMode.COUNTS:
+        kept = {sources.SERIAL, sources.FACT + "community", sources.FACT + "grid", sources.FACT + "street"}
+        named_rows = any(slot.row for slot in columns)
+        proposed |= {one.key: sources.FACT + "community" for one in columns if _UNIT.fullmatch(one.label)}
+        proposed = {
+            key: one if one in kept and not named_rows else sources.AS_LABELLED for key, one in proposed.items()
+        }
+    else:
+        proposed |= _propose_condition_columns(opened, [slot for slot in columns if not proposed[slot.key]])
+        proposed |= _propose_from_remembered_forms(opened, [slot for slot in columns if not proposed[slot.key]])
+    if mode == RowMode.HOUSEHOLDS:
+        proposed = headings.drop_unclear_marks(columns, proposed)
+    if opened.has_rows and mode not in {RowMode.ONE, RowMode.COUNTS}:
+        asked = (slot for slot in columns if slot.choices and slot.writable and not proposed.get(slot.key))
+        proposed |= {slot.key: sources.BY_ROW for slot in asked}
+    return replace(
+        opened.setup,
+        mode=mode,
+        source=source.name if source and mode == RowMode.SOURCE else "",
+        slots={key: SlotAssignment(one) for key, one in proposed.items()},
+        query=opened.setup.query
+        if opened.setup.query is not None
+        else propose_resident_query(opened, *list_titles(opened, title)),
+        wall=opened.setup.wall or is_for_public_posting(opened, title),
+    )
+
+
+def _propose_mode(
+    opened: OpenForm, columns: Sequence[Slot], proposed: dict[str, str], texts: str, *, has_source: bool
+) -> RowMode:
+    if opened.layout is None:
+        return RowMode.ONE
+    if has_source:
+        return RowMode.SOURCE
+    vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
+    counted = sum(bool(re.search("数|计|人口|户|岁", slot.label) and labels.parse_count_label(slot.heads[-1], vocabulary))
+                  for slot in columns if slot.heads)  # fmt: skip
+    names_people = any(one in {*NAMES, sources.FACT + "id_number"} for one in proposed.values())
+    names_people |= any(slot.heads[-1:] == ("姓名",) and not headings.is_about_third_party(slot) for slot in columns)
+    if opened.layout.kind == "counts" or (counted and not names_people):
+        return RowMode.COUNTS
+    of_families = re.search("家庭|户(?![籍口])", opened.form.title)
+    return headings.propose_list_mode(proposed.values(), texts + "".join(one.label for one in columns if of_families))
+
+
+def _find_row_source(opened: OpenForm, columns: Sequence[Slot], *, insist: bool) -> row_sources.RowSource | None:
+    """Return the row source whose key and at least two other columns appear in the sheet."""
+    offered = row_sources.list_row_sources(opened.viewer)
+    for source in offered:
+        found = set(headings.map_slots_to_source_columns(columns, source).values()) - {sources.EMPTY, sources.SERIAL}
+        if sources.FACT + source.key in found and len(found) > 2:
+            return source
+    return offered[0] if insist and offered else None
+
+
+def _propose_condition_columns(opened: OpenForm, unknown: Sequence[Slot]) -> dict[str, str]:
+    """Propose sources for tick columns such as 男 or 80-89岁, and for a drop-down of age bands."""
+    vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
+    own = [slot for slot in unknown if slot.writable and slot.heads and not headings.is_about_third_party(slot)]
+    read = labels.separate_age_bands([labels.parse_count_label("".join(slot.heads), vocabulary) for slot in own])
+    found = {}
+    for slot, measure in zip(own, read, strict=True):
+        conditions = measure.conditions if measure and measure.households is None else ()
+        if len(conditions) == 1 and conditions[0].key in {"sex", "age"}:
+            found[slot.key] = f"{sources.IS}{conditions[0]}"
+        elif slot.heads[-1] == "年龄段" and slot.choices:
+            found[slot.key] = sources.FACT + "age"
+    return found
+
+
+def _propose_from_remembered_forms(opened: OpenForm, unknown: Sequence[Slot]) -> dict[str, str]:
+    """Return the facts that workers chose for these headings in other forms, where they all chose the same."""
+    wanted = {slot.key for slot in unknown if slot.writable and slot.heads and not headings.is_about_third_party(slot)}
+    wanted -= {
+        slot.key
+        for slot in unknown
+        if slot.heads and facts.find_fact_by_heading(slot.heads[-1], opened.catalogue.values())
+    }
+    chosen: dict[str, set[str]] = {}
+    for stored in RememberedForm.objects.values_list("setup", flat=True) if wanted else ():
+        setup = FormSetup.load(stored)
+        for key in wanted & setup.slots.keys() if setup.mode != RowMode.SOURCE else ():
+            if setup.slots[key].fact in opened.catalogue:
+                chosen.setdefault(key, set()).add(setup.slots[key].source)
+    return {key: found.pop() for key, found in chosen.items() if len(found) == 1}

@@ -1,0 +1,198 @@
+"""The subjects of a form's rows (people, households or other records), each with its values in Chinese."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import date
+from uuid import UUID
+
+from django.urls import reverse
+from django.utils.translation import gettext_noop
+
+from mulin.apps.sheets.queries.form_loading import OpenForm
+from mulin.apps.sheets.rules.labels import meets_condition
+from mulin.apps.sheets.rules.setup import FACT, HEAD, HOUSEHOLD_SERIAL, IS, MARKS, OR_NO, RowMode
+from mulin.apps.sheets.rules.value_formats import NotRecorded, Value, Word
+from mulin.core.exports.row_sources import RowQuery
+from mulin.core.people import facts
+from mulin.core.people.facts import Fact, FactType
+from mulin.core.people.models import Person
+from mulin.core.places.queries import get_community_path
+
+PURPOSE = gettext_noop("填写上级的表格")
+DETAIL = ".detail"
+PLAIN_TEXTS = frozenset({"name", "head_name", "id_number", "phone", "address", "hukou_address", "door", "birthday"})
+_HOUSEHOLD_FACTS = ("address", "household_size", "community", "street", "grid", "compound", "building", "door")
+
+
+@dataclass
+class RowSubject:
+    """The subject of one row. `values` are keyed by source; `people` are all whom the row discloses."""
+
+    label: str
+    url: str
+    values: dict[str, Value] = field(default_factory=dict)
+    people: tuple[UUID, ...] = ()
+    person: Person | None = None
+
+
+def build_person_subject(person: Person) -> RowSubject:
+    """Return a resident as a row subject with name and link but no values."""
+    return RowSubject(person.name, reverse("people:person", args=[person.uuid]), {}, (person.uuid,), person)
+
+
+def sort_in_roll_order(people: Iterable[Person]) -> list[Person]:
+    """Sort people by community and then in roll order, which puts newcomers at the end."""
+    return sorted(people, key=lambda person: (get_community_path(person.place_path), person.pk))
+
+
+def get_fact_word(fact: Fact) -> Word:
+    """Return the name of a yes/no fact, such as a mark, as a `Word` to match against a list of categories."""
+    names = [heading for heading in fact.headings if not heading.startswith("是否")] or [fact.headings[0][2:]]
+    return Word(names[0], tuple(names))
+
+
+def list_withheld_slots(opened: OpenForm) -> set[str]:
+    """Return the keys of slots left empty because the viewer may not read the fact or the list is public."""
+    withheld = set()
+    for slot in opened.slots if opened.setup.mode not in {RowMode.SOURCE, RowMode.COUNTS} else ():
+        assignment = opened.setup.get(slot)
+        key = "mark" if assignment.source == MARKS else assignment.fact
+        fact = opened.catalogue.get(key)
+        if key and (fact is None or (opened.setup.wall and fact.sensitive and key not in PLAIN_TEXTS)):
+            withheld.add(slot.key)
+    return withheld
+
+
+def _list_used_sources(opened: OpenForm) -> set[str]:
+    withheld = list_withheld_slots(opened)
+    return {opened.setup.get(slot).source for slot in opened.slots if slot.key not in withheld}
+
+
+def _list_needed_fact_keys(opened: OpenForm, sources: Collection[str], *prefixes: str) -> set[str]:
+    keys = {source.split(":")[1] for source in sources if source.startswith(prefixes)}
+    keys |= {key.removesuffix(DETAIL) for key in keys}
+    if MARKS in sources and FACT in prefixes:
+        keys |= {key for key, fact in opened.catalogue.items() if fact.type == FactType.YES_NO}
+    return keys
+
+
+def _convert_fact_value(fact: Fact, raw: Mapping[str, facts.Value]) -> Value:
+    value = raw[fact.key]
+    if value is None and fact.key.endswith(DETAIL) and not raw[fact.key.removesuffix(DETAIL)]:
+        return NotRecorded()
+    if not isinstance(value, str) or fact.key in PLAIN_TEXTS:
+        return value
+    choice = next((one for one in fact.choices if one.code == value), None)
+    return Word(choice.spellings[0], choice.spellings) if choice else Word(value)
+
+
+def _map_sources_to_values(
+    opened: OpenForm, sources: Collection[str], raw: Mapping[str, facts.Value]
+) -> dict[str, Value]:
+    values: dict[str, Value] = {}
+    for source in sources:
+        fact = opened.catalogue.get(source.partition(":")[2])
+        if source == MARKS:
+            values[source] = tuple(get_fact_word(one) for key, one in opened.catalogue.items() if raw.get(key) is True)
+        elif fact and source.startswith(FACT):
+            values[source] = _convert_fact_value(fact, raw)
+        elif fact and source.startswith(OR_NO):
+            values[source] = bool(raw[fact.key])
+        elif source.startswith(IS):
+            condition = facts.Condition.from_text(source.removeprefix(IS))
+            values[source] = None if raw[condition.key] is None else meets_condition(condition, raw[condition.key])
+    return values
+
+
+def load_person_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -> list[RowSubject]:
+    """Return a row subject with values for each person. With `log`, access to sensitive values is logged."""
+    sources = _list_used_sources(opened)
+
+    def load(some: Iterable[Person], *prefixes: str) -> dict[int, dict[str, facts.Value]]:
+        keys = _list_needed_fact_keys(opened, sources, *prefixes)
+        return facts.load_fact_values(
+            some, keys, viewer=opened.viewer, now=opened.now, day=opened.day, purpose=PURPOSE, log=log
+        )
+
+    own, items = load(people, FACT, OR_NO, IS), [build_person_subject(person) for person in people]
+    for person, item in zip(people, items, strict=True):
+        item.values = _map_sources_to_values(opened, sources, own[person.pk])
+    if of_heads := [source for source in sources if source.startswith(HEAD)]:
+        homes = facts.group_households(people, viewer=opened.viewer, day=opened.day, now=opened.now)
+        heads = {one.pk: home.head for home in homes if home.has_head for one in home.chosen}
+        theirs = load(set(heads.values()), HEAD)
+        for person, item in zip(people, items, strict=True):
+            if head := heads.get(person.pk):
+                item.people += (head.uuid,)
+                item.values |= {
+                    one: _convert_fact_value(opened.catalogue[one.removeprefix(HEAD)], theirs[head.pk])
+                    for one in of_heads
+                }
+    return items
+
+
+def _group_by_household(opened: OpenForm, people: Sequence[Person]) -> list[facts.HouseholdRow]:
+    homes = facts.group_households(people, viewer=opened.viewer, day=opened.day, now=opened.now)
+    return sorted(
+        homes, key=lambda home: (get_community_path(home.head.place_path), min(one.pk for one in home.members))
+    )
+
+
+def _load_household_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -> list[RowSubject]:
+    homes, sources = _group_by_household(opened, people), _list_used_sources(opened)
+    own = {one: one.replace(HEAD, FACT) for one in sources if one == MARKS or one.startswith((FACT, HEAD, OR_NO, IS))}
+    keys = _list_needed_fact_keys(opened, own.values(), FACT, OR_NO, IS)
+    raw = facts.load_household_values(
+        homes, keys, viewer=opened.viewer, now=opened.now, day=opened.day, purpose=PURPOSE, log=log
+    )
+    items = []
+    for number, home in enumerate(homes, 1):
+        known = raw[home.head.pk]
+        if not home.has_head:  # the first member's name and number must not pass for the head's
+            known = {
+                key: one if key in _HOUSEHOLD_FACTS or isinstance(one, bool) else None for key, one in known.items()
+            }
+        values, item = _map_sources_to_values(opened, own.values(), known), build_person_subject(home.head)
+        item.values = {source: values.get(one) for source, one in own.items()} | {HOUSEHOLD_SERIAL: number}
+        item.people = tuple(one.uuid for one in home.members)
+        items.append(item)
+    return items
+
+
+def load_row_subjects(
+    opened: OpenForm, people: Sequence[Person], *, log: bool, whole: bool = False
+) -> list[RowSubject]:
+    """Return the rows for the chosen people: one per person, per household or per household member.
+
+    With `whole`, `people` already lists all members, as a community submitted them.
+    """
+    if opened.setup.mode == RowMode.HOUSEHOLDS:
+        return _load_household_rows(opened, people, log=log)
+    if opened.setup.mode != RowMode.MEMBERS and HOUSEHOLD_SERIAL not in _list_used_sources(opened):
+        return load_person_rows(opened, sort_in_roll_order(people), log=log)
+    everybody = opened.setup.mode == RowMode.MEMBERS and not whole
+    homes = [home.members if everybody else home.chosen for home in _group_by_household(opened, people)]
+    items = load_person_rows(opened, [one for members in homes for one in members], log=log)
+    for item, number in zip(items, (n for n, members in enumerate(homes, 1) for _one in members), strict=True):
+        item.values[HOUSEHOLD_SERIAL] = number
+    return items
+
+
+def get_period_start(opened: OpenForm) -> date:
+    """Return the first day of the period that a form covers: as chosen, else the first of the month."""
+    chosen = opened.setup.first_day
+    return date.fromisoformat(chosen) if chosen else opened.day.replace(day=1)
+
+
+def load_source_rows(opened: OpenForm, keys: Collection[str] | None = None) -> list[RowSubject]:
+    """Return the non-resident records for a form: those with the given keys, or those in its period."""
+    source = opened.source
+    if source is None:
+        return []
+    query = RowQuery(opened.viewer, opened.place.path, get_period_start(opened), opened.day, keys)
+    return [
+        RowSubject(row.label, row.url, {FACT + key: value for key, value in row.values.items()}, row.people)
+        for row in source.list_rows(query)
+    ]

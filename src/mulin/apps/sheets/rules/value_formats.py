@@ -1,0 +1,223 @@
+"""Formatting values as a form wants them, judging by its drop-downs, code lists, notes and example row."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date
+from decimal import Decimal
+
+from mulin.apps.sheets.rules.setup import Slot, SlotAssignment
+from mulin.core.parsing import normalize_input
+from mulin.core.people import phone
+
+_CODE_FIRST = re.compile(r"[(\[]?[0-9a-z]{1,12}(?:[-._:=、)\]|]+|(?=[^\x00-\x7f]))(.+)")
+_CODE_LAST = re.compile(r"(.+?)[-:=(\[][0-9a-z]{1,12}[)\]]?")
+_ENDING = re.compile("(?<=.)(?:社区居委会|居委会|村委会|社区|人员|对象|家庭|户口|户籍|[族户性人])$")
+_NUMERALS = {word: str(number) for number, word in enumerate("一二三四五六七八九", 1)}
+_QUOTED_INSTRUCTION = re.compile(r"""(?:写|填)[成为作]?\s*[“"‘「]([^”"’」]{1,8})[”"’」]""")
+_DAY = re.compile(r"(\d{4})[-./年]?(?:(\d{1,2})[-./月]?(?:(\d{1,2})日?)?)?")
+_NUMBER = re.compile(r"(?:0|[1-9]\d{0,8})(?:\.\d{0,1}[1-9])?")
+# The import reads these as a relation or a kind of 户籍, but they say more than the roll knows.
+_NARROWER = re.compile(
+    "[长次三养继][子女]|独生.|妻(?:子)?|丈?夫|[兄弟姐妹哥]{1,2}|外?祖[父母]|租客|保姆|.在.不在|人户一致|外籍"
+)
+YES = ("是", "有", "√", "✓", "y", "yes")
+NO = ("否", "无", "×", "n", "no")
+
+
+@dataclass(frozen=True)
+class Word:
+    """A value that forms spell in several ways. `label` is the roll's spelling."""
+
+    label: str
+    spellings: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
+class NotRecorded:
+    """A detail that does not exist because the resident lacks the mark; written as the form's "none"."""
+
+
+Value = str | int | bool | date | Word | tuple[Word, ...] | NotRecorded | None
+WrittenValue = str | int | Decimal | bool | date | list[str] | None
+
+
+@dataclass(frozen=True)
+class FormattedValue:
+    """A value to write. `word` is the roll's value if it needs a code; `asks` is true until confirmed."""
+
+    value: WrittenValue
+    word: str = ""
+    asks: bool = False
+
+
+def _normalize_text(text: str) -> str:
+    return "".join(normalize_input(text).casefold().split())
+
+
+def strip_choice_code(choice: str) -> str:
+    """Return a code list's entry without its code.
+
+    >>> [strip_choice_code(one) for one in ("2-女", "01 汉族", "户主(02)", "1级", "女")]
+    ['女', '汉族', '户主', '1级', '女']
+    """
+    text = _normalize_text(choice)
+    found = _CODE_FIRST.fullmatch(text) or _CODE_LAST.fullmatch(text)
+    return found[1] if found and not re.fullmatch(r"\d+[级岁类人]", text) else text
+
+
+def _normalize_for_loose_match(text: str) -> str:
+    return "".join(_NUMERALS.get(sign, sign) for sign in _ENDING.sub("", text).removeprefix("第"))
+
+
+def find_matching_choice(word: Word, choices: Sequence[str]) -> str | None:
+    """Return the single choice that means a word, or None. 其他 never stands in for a missing word.
+
+    >>> find_matching_choice(Word("低保"), ["低保户", "特困户"]), find_matching_choice(Word("孙"), ["01-户主", "99-其他"])
+    ('低保户', None)
+    """
+    words = [
+        _normalize_text(one) for one in (word.label, *(one for one in word.spellings if not _NARROWER.fullmatch(one)))
+    ]
+    entries = {choice: strip_choice_code(choice) for choice in choices}
+    # Exact label first, then other spellings, then a loose match. An ambiguous level gives no match at all.
+    for wanted, compare in (([words[0]], str), (words, str), (words, _normalize_for_loose_match)):
+        forms = {compare(one) for one in wanted}
+        if found := [choice for choice, text in entries.items() if compare(text) in forms]:
+            return found[0] if len(found) == 1 else None
+    return None
+
+
+def is_coded_by_example(slot: Slot) -> bool:
+    """Return whether the example row shows a code although the form has no code list."""
+    example = _normalize_text(str(slot.column.example)) if slot.column and slot.column.example is not None else ""
+    return not slot.choices and bool(example) and (example.isdigit() or strip_choice_code(example) != example)
+
+
+def _format_word(word: Word, slot: Slot, assignment: SlotAssignment, notes: str) -> FormattedValue:
+    if word.label in assignment.codes and (code := assignment.codes[word.label]) in (*(slot.choices or [code]), ""):
+        return FormattedValue(code or None, word.label)
+    example = str(slot.column.example or "") if slot.column else ""
+    if slot.choices or is_coded_by_example(slot):
+        found = find_matching_choice(word, slot.choices or [example])
+        plainly = found == word.label and not (slot.column and found in slot.column.codes)
+        return FormattedValue(found) if plainly else FormattedValue(found, word.label, asks=True)
+    said = [*_QUOTED_INSTRUCTION.findall(f"{slot.hint} {notes}"), *([example] if example else [])]
+    return FormattedValue(
+        next(
+            (one for one in said if one in word.spellings and not _NARROWER.fullmatch(one) and word.label not in said),
+            word.label,
+        )
+    )
+
+
+def _format_yes_no(slot: Slot, assignment: SlotAssignment, title: str, *, value: bool) -> FormattedValue:
+    if slot.column and slot.column.tick:
+        return FormattedValue(value)
+    word = Word("是", (*YES, title)) if value else Word("否", (*NO, f"非{title}"))
+    return _format_word(word, slot, assignment, "")
+
+
+def _format_marks(words: tuple[Word, ...], slot: Slot, assignment: SlotAssignment) -> FormattedValue:
+    if not slot.choices:
+        return FormattedValue("、".join(word.label for word in words) or None)
+    if slot.blank and slot.blank.kind == "boxes":
+        return FormattedValue(
+            [choice for word in words if (choice := find_matching_choice(word, slot.choices))] or None
+        )
+    fitting = [word for word in words if find_matching_choice(word, slot.choices)] or list(words)
+    if not fitting:
+        return FormattedValue(None)
+    # A cell holds one entry; which of several marks it names is for the worker to say.
+    word = fitting[0] if len(fitting) == 1 else Word("、".join(word.label for word in fitting))
+    return _format_word(word, slot, assignment, "")
+
+
+def format_value_for_slot(
+    value: Value, slot: Slot, assignment: SlotAssignment, *, title: str = "", notes: str = ""
+) -> FormattedValue:
+    """Format a value as a slot expects. `title` names the fact, for lists that offer 党员 instead of 是."""
+    if isinstance(value, bool):
+        spelt = _format_yes_no(slot, assignment, title, value=value)
+    elif isinstance(value, Word):
+        spelt = _format_word(value, slot, assignment, notes)
+    elif isinstance(value, tuple):
+        spelt = _format_marks(value, slot, assignment)
+    else:
+        return FormattedValue(None if isinstance(value, NotRecorded) or value == "" else value)
+    if slot.blank and slot.blank.kind == "boxes" and isinstance(spelt.value, str):
+        return FormattedValue([spelt.value], spelt.word, spelt.asks)
+    return spelt
+
+
+def parse_typed_cell_value(text: str) -> str | Decimal | None:
+    """Parse typed text as a number, so that sums include it; texts like 007 and 1940.10 stay texts."""
+    return Decimal(text) if _NUMBER.fullmatch(text) else text or None
+
+
+def mask_personal_value(key: str, value: Value) -> Value:
+    """Mask an identity number, phone number, address or birth date for public display.
+
+    >>> mask_personal_value("id_number", "990101193503080124"), mask_personal_value("address", "桂花新村1幢101室")
+    ('990101********0124', '桂花新村1幢***室')
+    """
+    if isinstance(value, date) and key == "birth_date":
+        return f"{value.year}年"
+    if not isinstance(value, str) or not value:
+        return value
+    if key == "id_number":
+        return value[:6] + "*" * (len(value) - 10) + value[-4:]
+    if key in {"address", "hukou_address", "door"}:
+        return re.sub(r"[0-9A-Za-z-]+(?=\D*$)", "***", value)
+    return phone.mask_phone(value) if key == "phone" else "***"
+
+
+def matches_masked_text(masked: str, whole: str) -> bool:
+    """Return whether a text masked with asterisks could stand for a full text.
+
+    >>> matches_masked_text("990101********0248", "990101194607010248"), matches_masked_text("顾*珍", "顾秀英")
+    (True, False)
+    """
+    first, *middle, last = re.split(r"[*×]+|x{2,}", _normalize_text(masked) + "*" * (not is_masked(masked)))
+    text = _normalize_text(whole)
+    return text.startswith(first) and text.endswith(last) and all(part in text for part in middle)
+
+
+def is_masked(text: str) -> bool:
+    """Return whether part of a text is masked with asterisks or crosses."""
+    return re.search(r"[*×]|x{2,}", _normalize_text(text)) is not None
+
+
+def matches_roll_value(theirs: object, ours: object, key: str = "") -> bool:
+    """Return whether a pre-filled cell means the same as the roll's value, however it is spelt."""
+    if isinstance(ours, bool):
+        return strip_choice_code(str(theirs)) in (YES if ours else NO)
+    if isinstance(ours, date):
+        found = _DAY.match(_normalize_text(str(theirs)))
+        parts = zip(found.groups(), (ours.year, ours.month, ours.day), strict=True) if found else None
+        return parts is not None and all(part is None or int(part) == own for part, own in parts)
+    one, other = _normalize_text(str(theirs)), _normalize_text(str(ours))
+    if is_masked(one):
+        return matches_masked_text(one, other)
+    if key == "phone":
+        return phone.extract_phone_digits(one) == phone.extract_phone_digits(other)
+    if key in {"address", "door", "building"}:
+        return is_same_address(one, other)
+    return _normalize_for_loose_match(strip_choice_code(one)) == _normalize_for_loose_match(strip_choice_code(other))
+
+
+def is_same_address(theirs: str, ours: str) -> bool:
+    """Return whether two addresses end in the same numbers and do not name different compounds.
+
+    >>> is_same_address("3-301", "桂花新村3幢301"), is_same_address("北院3栋301室", "桂花新村3幢301")
+    (True, False)
+    """
+    one, other = (re.findall(r"\d+", normalize_input(text)) for text in (theirs, ours))
+    shorter = min(len(one), len(other))
+    first, second = (re.split(r"\d", _normalize_text(text))[0] for text in (theirs, ours))
+    if not shorter:
+        return _normalize_text(theirs) == _normalize_text(ours)
+    same_compound = first.endswith(second) or second.endswith(first)
+    return (shorter > 1 or len(one) == len(other)) and one[-shorter:] == other[-shorter:] and same_compound

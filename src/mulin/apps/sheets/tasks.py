@@ -1,0 +1,62 @@
+"""Tasks of form collections: a community's submission, and the office's merging of the answers."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from uuid import UUID
+
+from django.db.models import Exists, OuterRef, Q, QuerySet
+from django.urls import reverse
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.sheets.models import Answer, Collection
+from mulin.apps.sheets.policies import COLLECT_PERMISSION
+from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.records import tasks
+from mulin.core.records.days import to_local_date
+
+
+def list_unsubmitted_answers(viewer: Viewer, now: datetime) -> QuerySet[Answer]:  # noqa: ARG001
+    """Return the answers that the viewer's communities have yet to submit; none for office staff."""
+    rows = gate.filter_visible(Answer.objects.filter(fill=None, collection__closed_at=None), viewer, "list")
+    return rows.none() if viewer.can_somewhere(COLLECT_PERMISSION) else rows
+
+
+def _list_collections_ready_to_merge(viewer: Viewer, now: datetime) -> QuerySet[Collection]:
+    waiting = Exists(Answer.objects.filter(collection=OuterRef("pk"), fill=None))
+    rows = Collection.objects.filter(viewer.build_scope_filter(COLLECT_PERMISSION), closed_at=None)
+    return rows.filter(~Q(waiting) | Q(due_on__lte=to_local_date(now)))
+
+
+def _build_collection_url(key: str) -> str:
+    return reverse("sheets:collection", args=[UUID(key)])
+
+
+def register_tasks() -> None:
+    tasks.register(
+        tasks.TaskType(
+            name="sheets.answer",
+            title=_("填报街道下发的表"),
+            verb=FILL_PERMISSION,
+            rows=list_unsubmitted_answers,
+            day="collection__due_on",
+            text="collection__title",
+            key="uuid",
+            url=lambda key: reverse("sheets:answer", args=[UUID(key)]),
+            icon="file-text",
+            covers=("sheets.Collection.due_on",),
+        ),
+        tasks.TaskType(
+            name="sheets.join",
+            title=_("汇总各社区的表"),
+            verb=COLLECT_PERMISSION,
+            rows=_list_collections_ready_to_merge,
+            day="due_on",
+            text="title",
+            key="uuid",
+            url=_build_collection_url,
+            icon="file-text",
+        ),
+    )

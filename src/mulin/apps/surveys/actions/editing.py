@@ -1,0 +1,123 @@
+"""Editing a survey after it was created.
+
+In a draft everything but the place can change; once it is open, only typos and a later closing day.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import date, datetime
+
+from django.db import transaction
+from django.http import Http404
+from django.utils.translation import gettext as _
+
+from mulin.apps.surveys.actions.lifecycle import (
+    MAX_SURVEY_DAYS,
+    SurveyPlan,
+    compute_text_sha256,
+    lock_survey,
+    require_editable_questions,
+    require_survey_state,
+    require_valid_survey_plan,
+    save_survey_questions,
+)
+from mulin.apps.surveys.models import Survey
+from mulin.apps.surveys.queries import surveys as asking
+from mulin.apps.surveys.rules import questions as rules
+from mulin.core.gate import Viewer
+from mulin.core.i18n.language import format_short_date
+from mulin.core.records.days import end_of_day, to_local_date
+from mulin.core.records.writing import write_to_register
+from mulin.core.refusals import Refusal, require
+
+PLAN_FIELDS = ("title", "purpose", "opens_on", "closes_on", "youngest", "oldest", "counting", "named", "open_door")
+
+
+def update_survey_plan(*, number: str, plan: SurveyPlan, by: Viewer, now: datetime) -> Survey:
+    """Update a draft survey's subject, respondents and dates; its place is fixed by its number."""
+    with transaction.atomic():
+        survey = lock_survey(number, by)
+        require_survey_state(survey, Survey.State.DRAFT)
+        require_valid_survey_plan(plan)
+        fixed = all(getattr(plan, name) == getattr(survey, name) for name in PLAN_FIELDS if not name.endswith("_on"))
+        require(fixed or not survey.yearly, _("一年一问只能改日子。"))
+        for name in PLAN_FIELDS:
+            setattr(survey, name, getattr(plan, name))
+        survey.title, survey.purpose = plan.title.strip(), plan.purpose.strip()
+        survey.save(update_fields=PLAN_FIELDS)
+        if survey.thread.title != survey.title:
+            survey.thread.title, survey.thread.changed_at = survey.title, now
+            survey.thread.save(update_fields=["title", "changed_at"])
+    return survey
+
+
+def move_question_up(*, number: str, question: str, by: Viewer) -> Survey:
+    """Swap a survey question with the one before it."""
+    with transaction.atomic():
+        survey = lock_survey(number, by)
+        require_survey_state(survey, Survey.State.DRAFT)
+        require_editable_questions(survey)
+        questions = asking.list_survey_questions(survey)
+        place = next((place for place, one in enumerate(questions) if one.key == question), 0)
+        if not place:
+            raise Http404
+        before, asked = questions[place - 1 : place + 1]
+        if asked.when == before.key:
+            raise Refusal(_("这道要看前面那道怎么答，不能移到它前面。"))
+        questions[place - 1 : place + 1] = [asked, before]
+        save_survey_questions(survey, questions)
+    return survey
+
+
+def extend_survey_deadline(*, number: str, closes_on: date, by: Viewer, now: datetime) -> Survey:
+    """Move an open survey's closing day later, recording both days in the register."""
+    with write_to_register(by=by, now=now) as writer:
+        survey = lock_survey(number, by)
+        require_survey_state(survey, Survey.State.OPEN)
+        was = survey.closes_on
+        require(to_local_date(now) <= was or not survey.yearly, _("一年一问过了截止的日子，不能再延长。"))
+        if closes_on <= was:
+            raise Refusal(
+                _("只能往后延，原来说好%(day)s截止。要提前，请用“结束回收”。") % {"day": format_short_date(was)}
+            )
+        if (closes_on - survey.opens_on).days > MAX_SURVEY_DAYS:
+            raise Refusal(_("一份问卷最多问一年。"))
+        survey.closes_on = closes_on
+        survey.save(update_fields=["closes_on"])
+        writer.add_entry(survey.thread, "survey_extended", {"was": str(was), "now": str(closes_on)})
+        writer.update_thread(survey.thread, due=end_of_day(closes_on))
+    return survey
+
+
+def correct_question_typos(*, number: str, question: str, texts: Sequence[str], by: Viewer, now: datetime) -> Survey:
+    """Correct typos in a question of an open survey, recording both wordings in the register.
+
+    `texts` are the new wording of the question and its options, in order.
+    """
+    with write_to_register(by=by, now=now) as writer:
+        survey = lock_survey(number, by)
+        require_survey_state(survey, Survey.State.OPEN)
+        require_editable_questions(survey)
+        questions = asking.list_survey_questions(survey)
+        found = next((one for one in questions if one.key == question), None)
+        if found is None or len(texts) != len(found.texts):
+            raise Http404
+        label, *options = (text.strip() for text in texts)
+        changed = [(was, text) for was, text in zip(found.texts, (label, *options), strict=True) if was != text]
+        if not changed:
+            raise Refusal(_("没有改什么。"))
+        if len({*options}) < len(options) or not all(rules.is_typo_correction(was, text) for was, text in changed):
+            raise Refusal(_("开始调查后只能更正错别字，最多改几个字；要改意思，请另开一份问卷。"))
+        corrected = replace(found, label=label)
+        corrected = (
+            replace(corrected, ends=tuple(options)) if found.ends else replace(corrected, options=tuple(options))
+        )
+        survey.wording += 1
+        survey.save(update_fields=["wording"])
+        save_survey_questions(survey, [corrected if one.key == question else one for one in questions])
+        for was, text in changed:
+            facts = {"question": question, "was": was, "now": text, "digest": compute_text_sha256(survey.questions)}
+            writer.add_entry(survey.thread, "survey_corrected", facts)
+    return survey

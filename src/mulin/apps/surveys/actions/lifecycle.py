@@ -1,0 +1,261 @@
+"""The life cycle of a survey: created, opened, closed and published.
+
+Each step writes a register entry under the survey's number. In a draft, questions and dates may change
+without one, because nobody has been asked anything yet.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from dataclasses import dataclass, replace
+from datetime import date, datetime
+from typing import Any
+
+from django.db import transaction
+from django.db.models import Exists, OuterRef
+from django.http import Http404
+from django.utils.translation import gettext as _
+
+from mulin import canon
+from mulin.apps.surveys.models import CountingUnit, Invitation, Survey, SurveyAnswer
+from mulin.apps.surveys.queries import surveys as asking
+from mulin.apps.surveys.rules import questions as rules
+from mulin.apps.surveys.rules.questions import Question
+from mulin.core.gate import Viewer
+from mulin.core.places.models import Place
+from mulin.core.records import idempotency, undo_window
+from mulin.core.records.days import end_of_day, to_local_date
+from mulin.core.records.locking import lock_row
+from mulin.core.records.writing import RegisterWriter, write_to_register
+from mulin.core.refusals import Refusal, require
+
+RUN_SURVEY_PERMISSION = "survey.run"
+KIND = "survey"
+MAX_SURVEY_DAYS = 366
+
+
+@dataclass(frozen=True)
+class SurveyPlan:
+    """The settings of a survey that are fixed before it opens: subject, place, dates and respondents."""
+
+    title: str
+    purpose: str
+    place: Place
+    opens_on: date
+    closes_on: date
+    youngest: int = 18
+    oldest: int = 120
+    counting: str = CountingUnit.HOUSEHOLD
+    named: bool = False
+    open_door: bool = False
+
+
+def lock_survey(number: str, by: Viewer, *, verb: str = RUN_SURVEY_PERMISSION) -> Survey:
+    """Lock and return a survey by its number, raising 404 unless the viewer has the permission."""
+    survey = lock_row(Survey, "thread", "place", thread__number=number)
+    if survey is None or not by.can(verb, survey.place_path):
+        raise Http404
+    return survey
+
+
+def require_survey_state(survey: Survey, *states: str) -> None:
+    """Refuse unless a survey is in one of the given states."""
+    if survey.state not in states:
+        raise Refusal(_("这份问卷现在是“%(state)s”，不能这样做。") % {"state": survey.get_state_display()})
+
+
+def require_editable_questions(survey: Survey) -> None:
+    """Refuse to edit the yearly survey's questions, which are fixed so that years can be compared."""
+    require(not survey.yearly, _("一年一问的题目是定好的，一个字也不能改，才能一年一年比。想问别的，请另开一份问卷。"))
+
+
+def require_valid_survey_plan(plan: SurveyPlan) -> None:
+    """Refuse a survey plan without title or purpose, or with invalid dates, ages or counting unit."""
+    if not plan.title.strip() or not plan.purpose.strip():
+        raise Refusal(_("请填写标题和调查目的。"))
+    if not plan.opens_on <= plan.closes_on:
+        raise Refusal(_("截止的日子不能早于开始的日子。"))
+    if (plan.closes_on - plan.opens_on).days > MAX_SURVEY_DAYS:
+        raise Refusal(_("一份问卷最多问一年。"))
+    if not rules.list_age_groups(plan.youngest, plan.oldest) or plan.youngest > plan.oldest:
+        raise Refusal(_("请核对多大年纪的人可以答。"))
+    if plan.counting not in CountingUnit.values:
+        raise Refusal(_("请选择统计单位。"))
+
+
+def create_survey(*, plan: SurveyPlan, by: Viewer, now: datetime, key: str = "") -> Survey:
+    """Create a draft survey with a register number that is not public yet."""
+    if not by.can(RUN_SURVEY_PERMISSION, plan.place.path):
+        raise Http404
+    require_valid_survey_plan(plan)
+    with write_to_register(by=by, now=now) as writer:
+        earlier = idempotency.claim_form_token(key, now=now)
+        if earlier is not None:
+            return Survey.objects.select_related("thread", "place").get(thread__number=earlier)
+        codes = plan.place.path.strip("/").split("/")
+        thread = writer.open_thread(
+            kind=KIND,
+            place_code=codes[1] if len(codes) > 1 else codes[0],
+            place_path=plan.place.path,
+            state=Survey.State.DRAFT,
+            year=to_local_date(now).year,
+            title=plan.title.strip(),
+        )
+        survey = Survey.objects.create(
+            thread=thread,
+            title=plan.title.strip(),
+            purpose=plan.purpose.strip(),
+            place=plan.place,
+            place_path=plan.place.path,
+            youngest=plan.youngest,
+            oldest=plan.oldest,
+            counting=plan.counting,
+            opens_on=plan.opens_on,
+            closes_on=plan.closes_on,
+            named=plan.named,
+            open_door=plan.open_door,
+            made_at=now,
+        )
+        writer.add_entry(thread, "survey_made", {})
+        idempotency.store_form_token_result(key, thread.number)
+    return survey
+
+
+def save_survey_questions(survey: Survey, questions: list[Question]) -> None:
+    survey.questions = canon.to_canonical_json([one.plain() for one in questions])
+    survey.save(update_fields=["questions"])
+
+
+def add_survey_question(*, number: str, asked: Question, by: Viewer) -> Survey:
+    """Append a question to a draft survey and assign its key."""
+    with transaction.atomic():
+        survey = lock_survey(number, by)
+        require_survey_state(survey, Survey.State.DRAFT)
+        require_editable_questions(survey)
+        before = asking.list_survey_questions(survey)
+        rules.require_valid_question(asked, before)
+        last = max((int(one.key[1:]) for one in before), default=0)
+        save_survey_questions(survey, [*before, replace(asked, key=f"q{last + 1}")])
+    return survey
+
+
+def remove_survey_question(*, number: str, question: str, by: Viewer) -> Survey:
+    """Remove a question from a draft survey, with the questions conditional on it."""
+    with transaction.atomic():
+        survey = lock_survey(number, by)
+        require_survey_state(survey, Survey.State.DRAFT)
+        require_editable_questions(survey)
+        save_survey_questions(
+            survey, [one for one in asking.list_survey_questions(survey) if question not in {one.key, one.when}]
+        )
+    return survey
+
+
+def compute_text_sha256(text: str) -> str:
+    """Return the SHA-256 of a text, as register entries record it."""
+    return hashlib.sha256(text.encode()).hexdigest()
+
+
+def open_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
+    """Open a survey for answers, which fixes its questions."""
+    with write_to_register(by=by, now=now) as writer:
+        survey = lock_survey(number, by)
+        require_survey_state(survey, Survey.State.DRAFT)
+        questions = asking.list_survey_questions(survey)
+        if not questions:
+            raise Refusal(_("还没有题目。"))
+        require(survey.frame_counts or not survey.yearly, _("一年一问只问抽到的户，请先抽样。"))
+        if not survey.frame_counts and any(one.kind == rules.BUDGET for one in questions):
+            raise Refusal(_("有“先办哪几样”的题，只算抽到的户，请先抽样。要问所有的户，在“抽样”里选“调查全部住户”。"))
+        if survey.closes_on < to_local_date(now):
+            raise Refusal(_("截止的日子已经过了，请先改日子。"))
+        survey.state, survey.opened_at = Survey.State.OPEN, now
+        survey.save(update_fields=["state", "opened_at"])
+        facts = {
+            "questions": len(questions),
+            "digest": compute_text_sha256(survey.questions),
+            "closes": str(survey.closes_on),
+        }
+        writer.add_entry(survey.thread, "survey_opened", facts)
+        writer.update_thread(survey.thread, state=survey.state, public=True, due=end_of_day(survey.closes_on))
+    return survey
+
+
+def _stop_collecting_answers(survey: Survey, writer: RegisterWriter) -> None:
+    """Mark a survey closed and record its response counts in the register."""
+    counted = asking.count_survey_responses(survey)
+    survey.state, survey.closed_at = Survey.State.CLOSED, writer.now
+    survey.save(update_fields=["state", "closed_at"])
+    facts: dict[str, Any] = {"answers": counted.by_door, "asked": counted.asked, "refused": counted.refused}
+    writer.add_entry(survey.thread, "survey_closed", facts, on_behalf_of="")
+    writer.update_thread(survey.thread, state=survey.state, due=None)
+
+
+def _unlink_answers_from_households(survey: Survey) -> None:
+    """Destroy a survey's codes, its replaced answers and the links between answers and households."""
+    SurveyAnswer.objects.filter(survey=survey, replaced_at__isnull=False).delete()
+    SurveyAnswer.objects.filter(survey=survey).update(invitation=None)
+    Invitation.objects.filter(survey=survey).update(salt="", code_mac=None)
+
+
+def close_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
+    """Close a survey; its codes and household links are destroyed once closing can no longer be undone."""
+    with write_to_register(by=by, now=now) as writer:
+        survey = lock_survey(number, by)
+        require_survey_state(survey, Survey.State.OPEN)
+        _stop_collecting_answers(survey, writer)
+    return survey
+
+
+def reopen_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
+    """Undo the closing of a survey: the codes work again and existing answers remain."""
+    with write_to_register(by=by, now=now) as writer:
+        survey = lock_survey(number, by)
+        require_survey_state(survey, Survey.State.CLOSED)
+        undo_window.require_undo_window(survey.closed_at, now)
+        untied = survey.invitations.filter(code_mac=None).exists()
+        require(asking.find_reopen_deadline(survey, now) and not untied, _("码已经作废了，不能撤回。"))
+        survey.state, survey.closed_at = Survey.State.OPEN, None
+        survey.save(update_fields=["state", "closed_at"])
+        writer.add_entry(survey.thread, "survey_reopened", {})
+        writer.update_thread(survey.thread, state=survey.state, due=end_of_day(survey.closes_on))
+    return survey
+
+
+def finalize_survey_closing(*, number: str, by: Viewer, now: datetime) -> None:
+    """Give up the option to reopen a closed survey, so that its results can be seen at once."""
+    with write_to_register(by=by, now=now) as writer:
+        survey = lock_survey(number, by)
+        require_survey_state(survey, Survey.State.CLOSED)
+        if asking.find_reopen_deadline(survey, now):
+            writer.add_entry(survey.thread, asking.FINALIZED_EVENT, {})
+            writer.update_thread(survey.thread)
+        _unlink_answers_from_households(survey)
+
+
+def finalize_closed_surveys(*, now: datetime) -> None:
+    """Destroy the codes and household links of all closed surveys whose undo period has passed."""
+    coded = Invitation.objects.filter(survey=OuterRef("pk"), code_mac__isnull=False)
+    due = Survey.objects.filter(Exists(coded), state=Survey.State.CLOSED, closed_at__lte=now - undo_window.WINDOW)
+    for key in list(due.values_list("pk", flat=True)):
+        with transaction.atomic():
+            # The filter is evaluated again under the lock, in case the survey was reopened meanwhile.
+            for survey in due.select_for_update().filter(pk=key):
+                _unlink_answers_from_households(survey)
+
+
+def publish_survey_results(*, number: str, by: Viewer, now: datetime) -> Survey:
+    """Compute a survey's results, store them unchangeably and make them public."""
+    with write_to_register(by=by, now=now) as writer:
+        survey = lock_survey(number, by)
+        require_survey_state(survey, Survey.State.CLOSED)
+        _unlink_answers_from_households(survey)
+        results = asking.compute_survey_results(survey)
+        survey.results = canon.to_canonical_json(results)
+        survey.state, survey.published_at = Survey.State.PUBLISHED, now
+        survey.save(update_fields=["results", "state", "published_at"])
+        writer.add_entry(
+            survey.thread, "survey_published", {"n": results["n"], "digest": compute_text_sha256(survey.results)}
+        )
+        writer.update_thread(survey.thread, state=survey.state)
+    return survey

@@ -1,0 +1,213 @@
+"""Staff pages for fieldwork: the sampled households, visit outcomes, and printing their questionnaires."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import partial
+from typing import Any
+
+from django import forms
+from django.core.exceptions import ValidationError
+from django.core.paginator import Paginator
+from django.db.models import QuerySet
+from django.http import Http404, HttpResponse
+from django.shortcuts import redirect
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.surveys.actions import sampling
+from mulin.apps.surveys.desk.record import OUTCOMES, build_survey_link, get_staff_survey_or_404
+from mulin.apps.surveys.models import Invitation, Survey
+from mulin.apps.surveys.paper import render_questionnaires_pdf
+from mulin.apps.surveys.queries import sampling_frame as frames
+from mulin.apps.surveys.table import build_sample_export_rows
+from mulin.core.forms.fields import WholeNumberField
+from mulin.core.gate import Viewer
+from mulin.core.places.list_filters import build_place_filter
+from mulin.core.places.models import Place
+from mulin.core.places.queries import get_community_title, list_communities
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import require
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import refusal_as_message
+from mulin.core.workbench import (
+    Action,
+    ActionSubject,
+    BulkAction,
+    Cell,
+    ChoiceFilter,
+    Column,
+    Export,
+    Link,
+    Listing,
+    ListTab,
+    SearchFilter,
+    serve_action,
+    serve_list,
+)
+from mulin.core.workbench.action_pages import get_requested_action
+
+PRINT_BATCH_SIZE, MAX_PRINT_RUN = 30, 60  # questionnaires in one batch of the list; in any one print run
+ANSWERED = Invitation.Outcome.ANSWERED
+NO_ANSWER = (Invitation.Outcome.REFUSED, Invitation.Outcome.AWAY, Invitation.Outcome.EMPTY)
+
+
+class PrintSizeForm(forms.Form):
+    """The type size of printed questionnaires."""
+
+    paper = forms.ChoiceField(label=_("字号"), choices=(("", _("普通")), ("large", _("大字"))), required=False)
+
+
+class PrintBatchForm(PrintSizeForm):
+    """The form that chooses which batch of sampled households' questionnaires to print."""
+
+    page = forms.CharField(label=_("批次"), max_length=10, required=False)
+
+    def __init__(self, *sent: Any, households: int) -> None:
+        super().__init__(*sent)
+        spans = (
+            (first, min(first + PRINT_BATCH_SIZE - 1, households))
+            for first in range(1, households + 1, PRINT_BATCH_SIZE)
+        )
+        choices = [(n, _("第 %(first)s–%(last)s 户") % {"first": a, "last": b}) for n, (a, b) in enumerate(spans, 1)]
+        self.fields["page"].widget = forms.Select(choices=choices)
+
+
+class ExtraCopiesForm(PrintSizeForm):
+    """The form for how many questionnaires with new codes to print, and for which community."""
+
+    what = forms.CharField(widget=forms.HiddenInput(), max_length=20, initial="counter")
+    place = forms.CharField(label=_("社区"), max_length=120)
+    copies = WholeNumberField(label=_("份数"), required=False, min_value=1, max_value=MAX_PRINT_RUN, initial=1)
+
+    def __init__(self, *sent: Any, places: Sequence[Place]) -> None:
+        super().__init__(*sent)
+        self.fields["place"].widget = forms.Select(choices=[(place.path, place.title) for place in places])
+
+
+def _list_handout_communities(viewer: Viewer, one: Survey) -> list[Place]:
+    """Return the communities in which the worker may hand out a questionnaire."""
+    return list(
+        list_communities().filter(viewer.build_scope_filter("voice.record", "path"), path__startswith=one.place_path)
+    )
+
+
+def _print_questionnaires(request: Request, one: Survey, rows: Sequence[Invitation], form: forms.Form) -> HttpResponse:
+    waiting = [row for row in rows if row.outcome != ANSWERED]
+    require(waiting, str(_("这些住户都已回收，没有要打印的问卷。")))
+    require(len(waiting) <= MAX_PRINT_RUN, _("一次最多打印 %(n)s 份。") % {"n": MAX_PRINT_RUN})
+    large = form.cleaned_data["paper"] == "large"
+    return render_questionnaires_pdf(request, one, waiting, large=large, today=to_local_date(timezone.now()))
+
+
+def _record_visit(request: Request, rows: QuerySet[Invitation]) -> HttpResponse:
+    """Record a visit outcome sent by a row's button, or by the older form with `door` and `outcome`."""
+    door = {"pk": request.POST["door"]} if "door" in request.POST else {"uuid": request.GET.get("household", "")}
+    try:
+        row = rows.get(**door)
+    except (Invitation.DoesNotExist, ValidationError, ValueError, OverflowError) as unknown:
+        raise Http404 from unknown
+    outcome = request.POST.get("outcome") or request.GET.get("result", "")
+    with refusal_as_message(request):
+        sampling.record_visit_outcome(pk=row.pk, outcome=outcome, by=request.viewer, now=timezone.now())
+    back = request.POST.get("back", request.get_full_path())
+    # Follow `back` only to this same page, so that it cannot be used as an open redirect.
+    return redirect(back if back.partition("?")[0] == request.path else request.path)
+
+
+def _build_visit_column(path: str, outcome: str) -> Column:
+    def build_button(row: Invitation) -> Cell:
+        address = f"{path}?household={row.uuid}&result={outcome}"
+        return Cell() if row.outcome == ANSWERED else Cell(OUTCOMES[outcome], post=address)
+
+    return Column(_("记为%(outcome)s") % {"outcome": OUTCOMES[outcome]}, build_button)
+
+
+@declare_page_access(verb="voice.record", post=True)
+def list_sampled_households(request: Request, number: str) -> HttpResponse:
+    """List a survey's sampled households, with buttons that record each visit's outcome."""
+    viewer, one = request.viewer, get_staff_survey_or_404(request, number)
+    drawn, places, is_open = (
+        frames.list_sample_invitations(viewer, one),
+        _list_handout_communities(viewer, one),
+        one.state == Survey.State.OPEN,
+    )
+    if request.method == "POST" and not get_requested_action(request):
+        return _record_visit(request, drawn)
+
+    def name_door(row: Invitation) -> Cell:
+        door = row.household.door.title if row.household and row.household.door else row.place_path
+        return Cell(door, note=get_community_title(row.place_path) if len(places) > 1 else "")
+
+    def build_printing(ticked: list[Invitation]) -> Action:
+        return Action(_("打印问卷"), partial(_print_questionnaires, request, one, ticked), PrintSizeForm, success="")
+
+    printing = reverse("surveys:forms", args=[number])
+    listing = Listing(
+        title=_("样本户"),
+        parent=build_survey_link(one),
+        rows=drawn,
+        views=[ListTab(_("全部")), *(ListTab(label, f"?outcome={code}") for code, label in OUTCOMES.items())],
+        filters=[
+            SearchFilter(_("门牌"), ["household__door__name"]),
+            ChoiceFilter("outcome", _("回收情况"), OUTCOMES.items()),
+            build_place_filter(places),
+        ],
+        columns=[
+            Column(_("门牌"), name_door, sort="place_path"),
+            Column(_("回收情况"), lambda row: OUTCOMES[row.outcome], sort="outcome"),
+            Column(_("上门次数"), "visits", sort="visits", numeric=True),
+            *(_build_visit_column(request.path, outcome) for outcome in NO_ANSWER if is_open),
+        ],
+        key="uuid",
+        bulk={"print": BulkAction(_("打印问卷"), build_printing, icon="printer")} if is_open else {},
+        links=[Link(_("打印样本外问卷"), f"{printing}?what=counter")] if is_open else [],
+        primary=Link(_("打印问卷"), printing) if is_open and one.frame_counts else "",
+        export=Export(frames.build_household_disclosure, table=build_sample_export_rows),
+        empty=_("还没有抽样"),
+    )
+    return serve_list(request, listing)
+
+
+@declare_page_access(verb="voice.record", post=True)
+def print_survey_forms(request: Request, number: str) -> HttpResponse:
+    """Print a batch of the sample's questionnaires, or copies with new codes for a counter or meeting."""
+    viewer, one = request.viewer, get_staff_survey_or_404(request, number)
+    subject = ActionSubject(
+        title=_("样本户"), url=reverse("surveys:doors", args=[number]), parent=build_survey_link(one)
+    )
+    if one.state != Survey.State.OPEN:
+        if request.method == "POST":
+            raise Http404
+        return redirect(subject.url)
+    drawn, places = (
+        frames.list_sample_invitations(viewer, one).exclude(outcome=ANSWERED),
+        _list_handout_communities(viewer, one),
+    )
+
+    def print_batch(form: forms.Form) -> HttpResponse:
+        return _print_questionnaires(
+            request, one, list(Paginator(drawn, PRINT_BATCH_SIZE).get_page(form.cleaned_data["page"])), form
+        )
+
+    def print_copies(form: forms.Form) -> HttpResponse:
+        place = next((place for place in places if place.path == form.cleaned_data["place"]), None)
+        if place is None:
+            raise Http404
+        copies = range(form.cleaned_data["copies"] or 1)
+        return _print_questionnaires(
+            request, one, [sampling.issue_counter_code(number=number, place=place, by=viewer)[0] for _n in copies], form
+        )
+
+    if (request.POST.get("what") or request.GET.get("what")) == "counter":
+        note = _("供窗口或恳谈会使用，每份有自己的码。答卷另行统计，不计入正式结果。")
+        action = Action(
+            _("打印样本外问卷"), print_copies, partial(ExtraCopiesForm, places=places), note=note, success=""
+        )
+    else:
+        note = _("每户一份，印有该户的码；已回收的不再打印。")
+        action = Action(
+            _("打印问卷"), print_batch, partial(PrintBatchForm, households=drawn.count()), note=note, success=""
+        )
+    return serve_action(request, subject, action)

@@ -1,0 +1,97 @@
+"""Typing paper questionnaires one after another, with the keyboard alone."""
+
+from __future__ import annotations
+
+import uuid
+from datetime import timedelta
+
+from django.contrib import messages
+from django.core.paginator import Paginator
+from django.http import HttpResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.apps.surveys.actions import answers
+from mulin.apps.surveys.answer_form import AnswerForm
+from mulin.apps.surveys.desk.record import get_staff_survey_or_404
+from mulin.apps.surveys.models import Survey
+from mulin.apps.surveys.paper import parse_questionnaire_qr
+from mulin.apps.surveys.queries import surveys as asking
+from mulin.core.gate import Viewer
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
+
+ROWS = 30
+STACK_RESUME_WINDOW = timedelta(hours=18)  # a stack begun in the afternoon and finished the next morning
+
+
+def find_recent_paper_stack(viewer: Viewer, one: Survey) -> uuid.UUID | None:
+    """Return the id of the stack of paper questionnaires that the viewer was recently entering, or None."""
+    last = asking.find_latest_stack_answer(viewer, one, since=timezone.now() - STACK_RESUME_WINDOW)
+    return last.stack if last else None
+
+
+def redirect_scanned_questionnaire(request: Request, text: str) -> HttpResponse | None:
+    """Redirect a scanned questionnaire to the current stack's entry page, with its code filled in."""
+    number, code = parse_questionnaire_qr(text)
+    if not number:
+        return None
+    viewer, one = request.viewer, get_staff_survey_or_404(request, number)
+    at = reverse(
+        "surveys:stack", kwargs={"number": number, "stack": find_recent_paper_stack(viewer, one) or uuid.uuid4()}
+    )
+    return redirect(f"{at}#{code}")
+
+
+@declare_page_access(verb="voice.record", post=True)
+def start_paper_stack(request: Request, number: str) -> HttpResponse:
+    """Start a new stack of paper questionnaires to type in."""
+    one = get_staff_survey_or_404(request, number)
+    if request.method == "POST":
+        return redirect("surveys:stack", number=one.thread.number, stack=uuid.uuid4())
+    return redirect("surveys:desk", number=one.thread.number)
+
+
+@declare_page_access(verb="voice.record", post=True)
+def enter_paper_questionnaires(request: Request, number: str, stack: uuid.UUID) -> HttpResponse:
+    """Type in questionnaires one after another by keyboard; the channel carries over to the next."""
+    viewer, one = request.viewer, get_staff_survey_or_404(request, number)
+    rows = asking.list_stack_answers(viewer, one, stack)
+    last = rows.first()
+    initial = {"door": last.door if last else "paper"}
+    form = AnswerForm(
+        request.POST or None, survey=one, questions=asking.list_localized_questions(one), typed=True, initial=initial
+    )
+    if request.method == "POST":
+        if form.is_valid():
+            data = form.cleaned_data
+            with refusal_as_form_error(form, "code") as tried:
+                kept = answers.record_survey_answer(
+                    number=number,
+                    code=data["code"],
+                    filled=form.to_filled_form(),
+                    door=data["door"],
+                    by=viewer,
+                    now=timezone.now(),
+                    # A paper form was filled in by the respondent; at the counter or by phone a worker does it
+                    # for them.
+                    proxy=data["door"] != "paper",
+                    instead=data.get("instead", False),
+                    stack=stack,
+                    key=data["key"],
+                )
+                voice = asking.get_answer_voice_number(kept)
+                said = _("已保存。")
+                if voice:
+                    said = _("已保存。留言已登记为诉求，编号 %(number)s；点编号可打印回执。") % {"number": voice}
+                messages.success(request, said, extra_tags=f"draft-survey-stack-{number}")
+                return redirect(request.path)
+            if isinstance(tried.refusal, answers.Answered):
+                form.add_replace_checkbox()
+        form.focus_first_error()
+    shown = Paginator(rows.prefetch_related("words"), ROWS).get_page(request.GET.get("page"))
+    past_last_day = one.state == Survey.State.OPEN and one.closes_on < timezone.localdate()
+    context = {"survey": one, "form": form, "page": shown, "past_last_day": past_last_day}
+    return render(request, "surveys/stack.html", context, status=get_form_status_code(request))

@@ -1,0 +1,160 @@
+"""The actions on a survey's staff page, for those who run the survey."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from django import forms
+from django.http import Http404
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.apps.surveys.actions import editing, lifecycle
+from mulin.apps.surveys.actions.lifecycle import SurveyPlan
+from mulin.apps.surveys.desk.record import build_survey_link
+from mulin.apps.surveys.forms import ExtendDeadlineForm, QuestionForm, SurveyPlanForm, TypoCorrectionForm
+from mulin.apps.surveys.models import Survey
+from mulin.apps.surveys.queries import surveys as asking
+from mulin.core.places.models import Place
+from mulin.core.web.pages import Request
+from mulin.core.workbench import Action
+
+
+def _build_question_actions(request: Request, one: Survey) -> dict[str, Action]:
+    number, by = one.thread.number, request.viewer
+    editable = one.state == Survey.State.DRAFT and not one.yearly
+    key = request.POST.get("question") or request.GET.get("question", "")
+    asked = next((question for question in asking.list_survey_questions(one) if question.key == key), None)
+
+    def add(form: QuestionForm) -> str:
+        lifecycle.add_survey_question(number=number, asked=form.question(), by=by)
+        return f"{build_survey_link(one).href}?do=add"
+
+    def correct(form: TypoCorrectionForm) -> None:
+        editing.correct_question_typos(number=number, question=key, texts=form.texts(), by=by, now=timezone.now())
+
+    def build_wording_form(*sent: object) -> TypoCorrectionForm:
+        if asked is None:
+            raise Http404
+        return TypoCorrectionForm(*sent[:1], asked=asked)
+
+    return {
+        "add": Action(
+            _("添加题目"),
+            add,
+            partial(QuestionForm, before=asking.list_localized_questions(one)),
+            offered=editable,
+            success=_("已添加，可以继续添加下一题。"),
+            button=_("保存题目"),
+            fields="surveys/question_fields.html",
+            icon="plus",
+        ),
+        "earlier": Action(
+            _("上移题目"),
+            lambda _form: editing.move_question_up(number=number, question=key, by=by),
+            offered=editable and asked is not None,
+            in_menu=False,
+        ),
+        "remove": Action(
+            _("删除题目"),
+            lambda _form: lifecycle.remove_survey_question(number=number, question=key, by=by),
+            offered=editable and asked is not None,
+            note=_("删除“%(question)s”，以及要看这一题的答案才问的题目。") % {"question": asked.label} if asked else "",
+            success=_("已删除。"),
+            in_menu=False,
+        ),
+        "wording": Action(
+            _("更正错别字"),
+            correct,
+            build_wording_form,
+            offered=one.state == Survey.State.OPEN and not one.yearly,
+            note=_("调查已开始，只能更正错别字。更正前后的文字都记入公开台账。"),
+            in_menu=False,
+        ),
+    }
+
+
+def _build_plan_actions(request: Request, one: Survey) -> dict[str, Action]:
+    number, by = one.thread.number, request.viewer
+    planned = {name: getattr(one, name) for name in editing.PLAN_FIELDS} | {"place": one.place_path}
+
+    def replan(form: forms.Form) -> None:
+        plan = SurveyPlan(**{name: value for name, value in form.cleaned_data.items() if name != "key"})
+        editing.update_survey_plan(number=number, plan=plan, by=by, now=timezone.now())
+
+    return {
+        "edit": Action(
+            _("编辑问卷"),
+            replan,
+            partial(SurveyPlanForm, places=Place.objects.filter(pk=one.place_id), initial=planned),
+            offered=one.state == Survey.State.DRAFT,
+            button=_("保存"),
+            icon="pencil-line",
+        ),
+        "extend": Action(
+            _("延长调查"),
+            lambda form: editing.extend_survey_deadline(number=number, **form.cleaned_data, by=by, now=timezone.now()),
+            partial(ExtendDeadlineForm, initial={"closes_on": one.closes_on}),
+            offered=one.state == Survey.State.OPEN,
+            note=_("新旧截止日期都记入公开台账。"),
+            icon="calendar-days",
+        ),
+    }
+
+
+def build_survey_actions(request: Request, one: Survey) -> dict[str, Action]:
+    """Build all actions of a survey's page; the caller has checked that the viewer runs the survey."""
+    number, by, now = one.thread.number, request.viewer, timezone.now()
+    too_few = one.state != Survey.State.DRAFT and asking.count_survey_responses(one).too_few
+    closed, can_reopen = one.state == Survey.State.CLOSED, bool(asking.find_reopen_deadline(one, now))
+
+    def make_final(_form: object) -> str:
+        lifecycle.finalize_survey_closing(number=number, by=by, now=now)
+        return reverse("surveys:preview", args=[number])
+
+    return {
+        **_build_question_actions(request, one),
+        **_build_plan_actions(request, one),
+        "open": Action(
+            _("开始调查"),
+            lambda _form: lifecycle.open_survey(number=number, by=by, now=now),
+            offered=one.state == Survey.State.DRAFT and bool(asking.list_survey_questions(one)),
+            note=_("开始后问卷对外公开，不能撤回；题目不能再改，只能更正错别字。"),
+            success=_("调查已开始。"),
+            icon="send",
+        ),
+        "close": Action(
+            _("结束回收"),
+            lambda _form: lifecycle.close_survey(number=number, by=by, now=now),
+            offered=one.state == Survey.State.OPEN,
+            note=_("结束后不能再作答。十分钟内可以撤回；之后各户的码作废，答卷与住户不再对应。"),
+            paper=_("各社区的纸质问卷"),
+            success=_("已结束回收。"),
+            button=_("放弃结果并结束回收") if too_few else _("确认结束回收"),
+            intro="surveys/too_few.html",
+            icon="circle-check",
+        ),
+        "back": Action(
+            _("撤回，继续回收"),
+            lambda _form: lifecycle.reopen_survey(number=number, by=by, now=now),
+            offered=can_reopen,
+            success=_("已撤回，继续回收。"),
+            in_menu=False,
+        ),
+        "final": Action(
+            _("立即查看结果"),
+            make_final,
+            offered=can_reopen and not too_few,
+            note=_("各户的码立即作废，答卷与住户不再对应，也不能再撤回。"),
+            success=_("各户的码已作废。"),
+        ),
+        "publish": Action(
+            _("公布结果"),
+            lambda _form: lifecycle.publish_survey_results(number=number, by=by, now=now),
+            offered=closed and not can_reopen and not too_few,
+            note=_("公布后人人可见，并记入公开台账，不能撤回。"),
+            success=_("已公布。"),
+            icon="send",
+        ),
+    }

@@ -1,0 +1,79 @@
+"""The sampling frame: households by community and kind of dwelling, identified only by UUID."""
+
+from __future__ import annotations
+
+import json
+from collections import defaultdict
+from collections.abc import Collection
+
+from django.db.models import Max, QuerySet
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
+
+from mulin.apps.surveys.models import Invitation, Survey
+from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
+from mulin.core.gate import Viewer
+from mulin.core.people.models import Household, Person
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.queries import get_community_path
+
+OTHER_DWELLING = "other"
+
+
+def build_sampling_frame(path: str, *, last: int = 0) -> dict[str, list[str]]:
+    """Return the UUIDs of a place's households by stratum; with `last`, only those up to that id."""
+    rows = Household.objects.filter(door__path__startswith=path)
+    if last:
+        rows = rows.filter(pk__lte=last)
+    estates = Place.objects.filter(path__startswith=path, kind__in=[Kind.COMPOUND, Kind.HAMLET])
+    kinds = dict(estates.values_list("path", "kind"))
+    found: dict[str, list[str]] = defaultdict(list)
+    for name, door in rows.order_by("pk").values_list("uuid", "door__path"):
+        part = "/".join(door.split("/")[:3]) + "/"
+        found[f"{get_community_path(door)}|{kinds.get(part, OTHER_DWELLING)}"].append(str(name))
+    return dict(found)
+
+
+def count_eligible_households(survey: Survey) -> int:
+    """Count the households from which a survey's sample can be drawn."""
+    return Household.objects.filter(door__path__startswith=survey.place_path).count()
+
+
+def get_last_household_id() -> int:
+    """Return the id of the most recently registered household, or 0."""
+    return Household.objects.aggregate(last=Max("pk"))["last"] or 0
+
+
+def get_households_by_uuid(names: Collection[str]) -> dict[str, tuple[int, str]]:
+    """Return each household's id and the path of its door, keyed by UUID."""
+    found: dict[str, tuple[int, str]] = {}
+    wanted = sorted(names)
+    for start in range(0, len(wanted), 500):
+        rows = Household.objects.filter(uuid__in=wanted[start : start + 500]).values_list("uuid", "pk", "door__path")
+        found |= {str(name): (pk, path) for name, pk, path in rows}
+    return found
+
+
+def get_stratum_sample_sizes(survey: Survey) -> dict[str, int]:
+    """Return the number of households to draw from each stratum of a survey."""
+    found: dict[str, int] = json.loads(survey.sizes) if survey.sizes else {}
+    return found
+
+
+def format_stratum_label(stratum: str, names: dict[str, str]) -> str:
+    """Format a stratum as community and kind of dwelling, such as 桂花新村社区 · 小区."""
+    path, _bar, kind = stratum.partition("|")
+    dwelling = {Kind.COMPOUND: _("小区"), Kind.HAMLET: _("自然村")}.get(kind, _("别的房子"))  # type: ignore[call-overload]
+    return f"{names.get(path, path)} · {dwelling}"
+
+
+def list_sample_invitations(viewer: Viewer, survey: Survey) -> QuerySet[Invitation]:
+    """Return the invitations of a survey's sample where the viewer works, those still waiting first."""
+    rows = survey.invitations.exclude(stratum="").filter(viewer.build_scope_filter("voice.record"))
+    return rows.select_related("household__door").order_by("-outcome", "place_path", "pk")
+
+
+def build_household_disclosure(invitations: QuerySet[Invitation]) -> Disclosure:
+    """Build the disclosure record for an export of invitations: everybody who lives in those households."""
+    people = Person.objects.filter(household__in=invitations.order_by().values("household"), left_on=None)
+    return Disclosure(iter_column_uuids(people, "uuid"), "door", gettext_noop("上门做问卷"))

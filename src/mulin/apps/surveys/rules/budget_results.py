@@ -1,0 +1,53 @@
+"""The published result of a budget question, which allocates a sum, with small counts suppressed."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from dataclasses import asdict, replace
+from typing import Any
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.surveys.rules.questions import SHARES, Question
+from mulin.core.parsing import amounts
+from mulin.core.publications.priorities import HIDDEN
+from mulin.engines import budget
+
+
+def describe_budget_rule(asked: Question) -> str:
+    """Describe how a budget question will be decided, as the survey's page and forms state in advance."""
+    money = {"money": amounts.format_amount(asked.money, asked.unit)}
+    if asked.rule == SHARES:
+        how = _(
+            "一共 %(money)s，按“人人一份”定：平分给每份答卷，一项由勾它的人用自己的份额凑，凑得齐的里面，"
+            "人多摊得匀的先排；还有剩的，每份加一点再算。不相上下的，列在前面的先排。"
+        )
+    else:
+        how = _("一共 %(money)s，按“勾多的先办”定：不够的跳过；勾数一样又不够都办的，开会定。")
+    return how % money + _("只算抽到的户，一户一份，不算轻重。")
+
+
+def allocate_survey_budget(
+    asked: Question, ballots: Sequence[Sequence[int]], hidden: Collection[int]
+) -> dict[str, Any]:
+    """Allocate a budget by the announced rule, omitting any figure that reveals a `hidden` option's ticks."""
+    prices = {str(number): cost for number, cost in enumerate(asked.costs, 1)}
+    rule = budget.equal_shares if asked.rule == SHARES else budget.most_ticks
+    found = rule(prices, [map(str, ballot) for ballot in ballots], asked.money)
+    secret = {line.ticks for line in found.lines if int(line.key) in hidden}
+    lines = []
+    for line in found.lines:
+        enough = line.ticks + line.ticks_missing
+        if int(line.key) in hidden:
+            shown = replace(line, ticks=HIDDEN, ticks_missing=0, shares_missing=HIDDEN if line.shares_missing else 0)
+        else:
+            # The number of ticks that were missing could reveal a suppressed option's count.
+            shown = replace(line, ticks_missing=0) if secret & {enough, enough - 1} else line
+        lines.append(asdict(shown) | {"state": str(line.state)})
+    return {"voters": found.voters, "lines": lines, "ties": [list(tie) for tie in found.ties]}
+
+
+def parse_budget_outcome(asked: Question, plain: dict[str, Any]) -> budget.Outcome:
+    """Convert a published budget result back to the budget engine's `Outcome`."""
+    lines = tuple(budget.Line(**line | {"state": budget.State(line["state"])}) for line in plain["lines"])
+    return budget.Outcome(asked.money, plain["voters"], lines, tuple(map(tuple, plain["ties"])))

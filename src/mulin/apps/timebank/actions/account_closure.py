@@ -1,0 +1,83 @@
+"""Closing a time-bank card: debts are repaid, and the rest goes to an heir or to the public pool."""
+
+from __future__ import annotations
+
+import uuid
+from datetime import datetime
+
+from django.db import transaction
+from django.db.models import Q
+from django.utils.translation import gettext as _
+from django.utils.translation import ngettext
+
+from mulin.apps.timebank import ledger_store
+from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION, get_or_open_account, post_or_refuse
+from mulin.apps.timebank.models import Account, Help, Holder
+from mulin.apps.timebank.rules.participants import get_ledger_identity
+from mulin.apps.timebank.rules.refusal_text import format_minutes
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.people.models import Person
+from mulin.core.refusals import Refusal, require
+from mulin.engines.ledger import Command, in_force
+
+
+def _compute_storage_room(heir: Holder, now: datetime) -> int | None:
+    """Return how many more minutes an heir may store under today's rules, or None if unlimited."""
+    rules, hers = (
+        in_force(ledger_store.list_ledger_policies(), ledger_store.to_ledger_timestamp(now)),
+        Account.objects.get(pk=heir.account),
+    )
+    return None if rules is None or rules.store_cap is None else max(0, rules.store_cap - hers.posted - hers.held_in)
+
+
+def close_card(
+    *, row: Holder, by: Viewer, now: datetime, heir: Person | None = None, relation: str = ""
+) -> tuple[int, int]:
+    """Close the card of somebody who moved away or died; return the minutes given to the heir and to the pool.
+
+    Everything is posted together or not at all. What the heir may not store goes to the public pool.
+    """
+    gate.require_permission(by, KEEPER_PERMISSION, row)
+    with transaction.atomic():
+        row = Holder.objects.select_for_update().get(pk=row.pk)
+        card = Account.objects.get(pk=row.account)
+        require(card.status != "closed", _("这张卡已经注销。"))
+        require(not card.held_in and not card.held_out, _("卡上还有一笔要再看一看，看完才能注销。"))
+        open_ones = Help.objects.filter(state__in=[Help.State.GIVEN, Help.State.CONFIRMED])
+        n = open_ones.filter(Q(helper=row.person) | Q(served=row.person, from_card=True)).count()
+        if n:
+            text = ngettext(
+                "还有 %(n)s 次帮忙等着确认或批准。先定下来再注销，时间才不会丢。",
+                "还有 %(n)s 次帮忙等着确认或批准。先定下来再注销，时间才不会丢。",
+                n,
+            )
+            raise Refusal(text % {"n": n})
+        if card.owed > card.posted:
+            short = format_minutes(card.owed - card.posted)
+            raise Refusal(_("这张卡还欠着 %(short)s。先申请免掉，请同事同意了再注销。") % {"short": short})
+        commands, at, who = list[Command](), ledger_store.to_ledger_timestamp(now), get_ledger_identity(by)
+
+        def say(kind: str, dst: int = 0, minutes: int = 0) -> None:
+            wanted = relation if kind == "gift" else None
+            commands.append(
+                Command(str(uuid.uuid4()), kind, row.account, dst, minutes, at=at, made_by=who, relation=wanted)
+            )
+
+        if card.status == "frozen":
+            say("thaw")
+        if card.owed:
+            say("repay", ledger_store.DEBT, card.owed)
+        left, given = card.posted - card.owed, 0
+        if heir is not None and left:
+            require(relation, _("请选是持卡人的什么人。"))
+            other = get_or_open_account(heir, by=by, now=now)
+            space = _compute_storage_room(other, now)
+            given = left if space is None else min(left, space)
+            if given:
+                say("gift", other.account, given)
+        if left - given:
+            say("donate", ledger_store.POOL, left - given)
+        say("close")
+        post_or_refuse(commands, now=now)
+    return given, left - given

@@ -1,0 +1,174 @@
+"""Applications to change a card, which one person enters and another decides."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from django.db import transaction
+from django.utils.translation import gettext as _
+
+from mulin.apps.timebank import ledger_store
+from mulin.apps.timebank.actions import account_closure, notices, redemptions
+from mulin.apps.timebank.actions.accounts import (
+    KEEPER_PERMISSION,
+    get_account_balance,
+    get_or_open_account,
+    post_or_refuse,
+    require_still_resident,
+)
+from mulin.apps.timebank.models import Application, Relation
+from mulin.apps.timebank.queries.statement import compute_expired_minutes
+from mulin.apps.timebank.rules.participants import get_ledger_identity, is_participant
+from mulin.apps.timebank.rules.refusal_text import format_minutes
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.people.models import Person
+from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records import idempotency
+from mulin.core.refusals import Refusal, require
+from mulin.engines.ledger import Command
+
+Kind, State = Application.Kind, Application.State
+SETTLEMENT_KINDS = frozenset({Kind.WRITEOFF, Kind.LAPSE, Kind.CLOSE})  # what is done with a card, not by whose it is
+MOST_OPEN = 5  # of one person at the same time
+
+
+def create_card_application(
+    *,
+    person: Person,
+    kind: str,
+    minutes: int,
+    by: Viewer,
+    now: datetime,
+    to: Person | None = None,
+    relation: str = "",
+    words: str = "",
+    service: str = "",
+    key: str = "",
+) -> Application:
+    """Record an application to change a time-bank card; somebody who did not enter it decides."""
+    if str(person.uuid) != by.person or kind in SETTLEMENT_KINDS:
+        require_permission_at(by, KEEPER_PERMISSION, person.place_path)
+    require(kind in Kind.values, _("请选要做什么。"))
+    _require_resident_for_kind(kind, person, to)
+    require(minutes > 0 or kind == Kind.CLOSE, _("时间要多于 0 分钟。"))
+    if kind == Kind.GIFT or to is not None:
+        require(to is not None and relation in Relation.values, _("请写转给谁，是持卡人的什么人。"))
+        require(to != person, _("不能转给自己。"))
+    with transaction.atomic():
+        earlier = idempotency.claim_form_token(key, now=now)
+        if earlier is not None:
+            return Application.objects.get(uuid=earlier)
+        if Application.objects.filter(person=person, state=State.ASKED).count() >= MOST_OPEN:
+            raise Refusal(_("已经有好几件在等，社区正在看，请等一等。"))
+        if kind == Kind.REDEEM:
+            redemptions.require_spendable_minutes(person, minutes, now)
+        row = Application.objects.create(
+            kind=kind,
+            person=person,
+            place_path=person.place_path,
+            minutes=minutes,
+            to=to,
+            relation=relation if to else "",
+            words=collapse_whitespace(words)[:200],
+            service=service,
+            asked_at=now,
+            entered_by=get_ledger_identity(by),
+        )
+        idempotency.store_form_token_result(key, str(row.uuid))
+    return row
+
+
+def _require_resident_for_kind(kind: str, person: Person, to: Person | None) -> None:
+    """Refuse to use a departed person's card, while still allowing it to be settled and closed."""
+    if kind in SETTLEMENT_KINDS:
+        require(to is None or to.left_on is None, _("对方已经不在这里住了，时间转不过去。"))
+    else:
+        require_still_resident(person, to)
+
+
+def is_involved_in_application(row: Application, by: Viewer) -> bool:
+    """Return whether the viewer entered an application, made it or would receive its hours."""
+    to = str(row.to.uuid) if row.to else ""
+    return is_participant(by, {row.entered_by, str(row.person.uuid), to})
+
+
+def _lock_application_for_decision(row: Application, by: Viewer) -> Application:
+    rows = Application.objects.select_for_update(of=("self",)).select_related("person", "to")
+    row = rows.get(pk=row.pk)
+    gate.require_permission(by, KEEPER_PERMISSION, row)
+    if row.state == State.ASKED and is_involved_in_application(row, by):
+        raise Refusal(_("这件事是您记的，或者和您有关，要请另一位同事来定。"))
+    return row
+
+
+def _build_transfer_command(row: Application, by: Viewer, now: datetime) -> Command:
+    hers = get_or_open_account(row.person, by=by, now=now).account
+    src, dst = hers, ledger_store.ISSUE
+    if row.kind == Kind.GRANT:
+        src, dst = ledger_store.POOL, hers
+        left = get_account_balance(ledger_store.POOL)
+        if left < row.minutes:
+            raise Refusal(_("公益时间池里只有 %(left)s，不够这一笔。") % {"left": format_minutes(left)})
+    elif row.kind == Kind.WRITEOFF:
+        src, dst = ledger_store.ISSUE, hers
+    elif row.kind == Kind.GIFT:
+        if row.to is None:
+            raise Refusal(_("对方的资料已经删除，转不过去。"))
+        dst = get_or_open_account(row.to, by=by, now=now).account
+    elif row.kind == Kind.LAPSE:
+        require(row.minutes <= compute_expired_minutes(hers, now), _("过期的没有那么多了，请重新核对。"))
+    return Command(
+        str(row.uuid),
+        row.kind,
+        src,
+        dst,
+        row.minutes,
+        at=ledger_store.to_ledger_timestamp(now),
+        made_by=row.entered_by,
+        approved_by=get_ledger_identity(by),
+        relation=row.relation or None,
+    )
+
+
+def approve_card_application(*, row: Application, by: Viewer, now: datetime) -> Application:
+    """Approve an application: move the hours, close the card, or request the help that the hours redeem."""
+    with transaction.atomic():
+        row = _lock_application_for_decision(row, by)
+        if row.state == State.DONE:
+            return row
+        require(row.state == State.ASKED, _("已经定了：没有同意。"))
+        _require_resident_for_kind(row.kind, row.person, row.to)
+        if row.kind == Kind.CLOSE:
+            account_closure.close_card(
+                row=get_or_open_account(row.person, by=by, now=now), by=by, now=now, heir=row.to, relation=row.relation
+            )
+        elif row.kind == Kind.REDEEM:
+            holder = get_or_open_account(row.person, by=by, now=now)
+            redemptions.redeem_hours(
+                holder=holder, minutes=row.minutes, service=row.service, words=row.words, by=by, now=now
+            )
+        else:
+            post_or_refuse([_build_transfer_command(row, by, now)], now=now)
+            if row.kind == Kind.GIFT:
+                redemptions.require_redemptions_covered(get_or_open_account(row.person, by=by, now=now))
+        row.state, row.decided_at, row.decided_by = State.DONE, now, get_ledger_identity(by)
+        row.save(update_fields=["state", "decided_at", "decided_by"])
+        notices.notify_application_decided(row, now)
+    return row
+
+
+def decline_card_application(*, row: Application, why: str, by: Viewer, now: datetime) -> Application:
+    """Decline an application with a reason that the applicant will read."""
+    with transaction.atomic():
+        row = _lock_application_for_decision(row, by)
+        if row.state == State.REFUSED:
+            return row
+        require(row.state == State.ASKED, _("已经审核通过；记错了请在储蓄卡明细里冲正。"))
+        require(why.strip(), _("请写一句为什么，本人会看到。"))
+        row.state, row.why = State.REFUSED, collapse_whitespace(why)[:200]
+        row.decided_at, row.decided_by = now, get_ledger_identity(by)
+        row.save(update_fields=["state", "why", "decided_at", "decided_by"])
+        notices.notify_application_decided(row, now)
+    return row

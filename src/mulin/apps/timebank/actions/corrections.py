@@ -1,0 +1,116 @@
+"""Correcting wrongly recorded help: its hours are reversed in full, and it is confirmed and approved again."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from django.db import transaction
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
+
+from mulin.apps.timebank import ledger_store
+from mulin.apps.timebank.actions import notices
+from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION, post_or_refuse, require_uninvolved_worker
+from mulin.apps.timebank.actions.helping import lock_help, validate_help_times
+from mulin.apps.timebank.models import Help
+from mulin.apps.timebank.rules.participants import get_ledger_identity, is_participant
+from mulin.core.access.actions.wrong_person import record_person_correction
+from mulin.core.events import HelpMoved, VisitMoved, publish_event
+from mulin.core.gate import Viewer
+from mulin.core.people.models import Person
+from mulin.core.records.day_corrections import record_date_correction
+from mulin.core.refusals import require
+from mulin.engines.ledger import Command
+
+State = Help.State
+RECORDED = (State.GIVEN, State.CONFIRMED, State.HELD, State.CREDITED)
+
+
+def correct_help_times(*, row: Help, began: datetime, ended: datetime, by: Viewer, now: datetime) -> Help:
+    """Correct a help's times; its hours are reversed in full and it must be confirmed and approved again."""
+    with transaction.atomic():
+        row = lock_help(row, by, KEEPER_PERMISSION)
+        validate_help_times(row, began, ended, now)
+        if (row.began, row.ended) == (began, ended):
+            return row
+        _reopen_for_correction(row, by, now)
+        record_date_correction(row, gettext_noop("开始时间"), row.began, began, ref=by.ref, now=now)
+        record_date_correction(row, gettext_noop("结束时间"), row.ended, ended, ref=by.ref, now=now)
+        row.began, row.ended = began, ended
+        row.save()
+        publish_event(HelpMoved(str(row.uuid), "", "", row.recorder, now, (began, ended), by.ref))
+    return row
+
+
+def correct_help_people(*, row: Help, helper: Person, served: Person | None, by: Viewer, now: datetime) -> Help:
+    """Correct a help's helper or recipient; its hours are reversed and it must be confirmed and approved again."""
+    with transaction.atomic():
+        row = lock_help(row, by, KEEPER_PERMISSION)
+        require_uninvolved_worker(by, helper, served)
+        require(helper != served, _("志愿者和服务对象不能是同一位。"))
+        require((row.helper, row.served) != (helper, served), _("记的就是这两位。"))
+        _reopen_for_correction(row, by, now)
+        for was, right in ((row.helper, helper), (row.served, served)):
+            if was != right:
+                record_person_correction(what="help", was=was, right=right, path=row.place_path, by=by, now=now)
+        row.from_card = row.from_card and served is not None
+        row.helper, row.served = helper, served
+        row.save()
+        publish_event(HelpMoved(str(row.uuid), str(helper.uuid), str(served.uuid) if served else "", row.recorder, now))
+    return row
+
+
+def _reopen_for_correction(row: Help, by: Viewer, now: datetime) -> None:
+    require(row.state in RECORDED, _("这一笔现在不能更正。"))
+    require_uninvolved_worker(by, row.helper, row.served)
+    if row.objected_at is not None:
+        require_impartial_worker(row, by)
+    reverse_help_credit(row, by, now)
+    notices.notify_help_parties(row, notices.CORRECTED, now)
+    row.remember_participants(row.recorder)
+    row.state, row.recorder, row.confirmer, row.approver, row.why = State.GIVEN, get_ledger_identity(by), "", "", ""
+    row.objection, row.objection_words, row.objected_at, row.answer = "", "", None, ""
+
+
+def may_answer_objection(row: Help, by: Viewer) -> bool:
+    """Return whether the actor may settle an objection: neither a party nor one who vouched for the record."""
+    sides = {str(one.uuid) for one in (row.helper, row.served) if one}
+    return not is_participant(by, sides | {row.recorder, row.confirmer, row.approver})
+
+
+def require_impartial_worker(row: Help, by: Viewer) -> None:
+    """Refuse an actor who may not settle an objection to a help."""
+    require(may_answer_objection(row, by), _("您参与过这件事，要请另一位同事来看。"))
+
+
+def reverse_help_credit(row: Help, by: Viewer, now: datetime) -> None:
+    """Reverse or void whatever the ledger holds for a help. The caller saves the row."""
+    if row.state in {State.CREDITED, State.HELD}:
+        require(not is_participant(by, {row.approver}), _("这一笔是您审核的，要请另一位同事来更正。"))
+        at, who = ledger_store.to_ledger_timestamp(now), get_ledger_identity(by)
+        if row.state == State.HELD:
+            back = Command(f"{row.key}:no", "void", settles=row.key, at=at, made_by=row.approver, approved_by=who)
+        else:
+            key = f"{row.key}:yes" if row.why else row.key  # what was held counts from its second look on
+            back = Command(
+                f"{row.key}:back",
+                "reversal",
+                reverses=key,
+                at=at,
+                made_by=row.approver,
+                approved_by=who,
+                reason="correction",
+            )
+        post_or_refuse([back], now=now)
+    if row.minutes:  # the ledger knows its key, even if it was refused at the second look
+        row.turn, row.minutes = row.turn + 1, 0
+
+
+def on_visit_moved(event: VisitMoved) -> None:
+    """Reverse a corrected visit's hours; it earns nothing until the right resident has confirmed it."""
+    row = Help.objects.select_for_update().filter(uuid=event.help).first()
+    if row is not None:
+        reverse_help_credit(row, Viewer(ref=event.by, person=event.person), event.at)
+        row.state, row.decided_at, row.served, row.objected_at = State.DROPPED, event.at, None, None
+        row.objection, row.objection_words, row.answer = "", "", ""
+        row.save()

@@ -1,0 +1,88 @@
+"""Objections by the recipient of a help; somebody uninvolved asks both sides and answers."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from django.db import transaction
+from django.utils.translation import gettext as _
+
+from mulin.apps.timebank.actions import notices
+from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
+from mulin.apps.timebank.actions.corrections import RECORDED, require_impartial_worker, reverse_help_credit
+from mulin.apps.timebank.actions.helping import lock_help
+from mulin.apps.timebank.models import Help
+from mulin.apps.timebank.rules.participants import get_ledger_identity
+from mulin.core.events import HelpReviewed, VisitDenied, publish_event
+from mulin.core.gate import Viewer
+from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.refusals import require
+
+State, Objection = Help.State, Help.Objection
+
+
+def can_object_to_help(row: Help, now: datetime) -> bool:
+    """Return whether a help can be objected to: it is recorded, or its planned time has passed."""
+    missed = row.state == State.PLANNED and row.planned_until is not None and row.planned_until < now
+    return row.served_id is not None and row.objected_at is None and (row.state in RECORDED or missed)
+
+
+def object_to_help(*, row: Help, objection: str, by: Viewer, now: datetime, words: str = "") -> Help:
+    """Record a recipient's objection, even after signing or crediting; the help is blocked until answered."""
+    served = row.served is not None and str(row.served.uuid) == by.person
+    with transaction.atomic():
+        row = lock_help(row, by, "read" if served else KEEPER_PERMISSION)
+        if row.objected_at is not None:
+            return row
+        require(can_object_to_help(row, now), _("还没有人说帮完了。"))
+        require(objection in Objection.values, _("请选哪里不对。"))
+        row.objection, row.objection_words, row.objected_at = objection, collapse_whitespace(words)[:200], now
+        row.answer = row.answered_by = ""
+        row.save()
+        notices.withdraw_pending_notices(row, now)
+        notices.notify_help_parties(row, notices.OBJECTED, now)
+    return row
+
+
+def answer_help_objection(*, row: Help, counts: bool, why: str, by: Viewer, now: datetime) -> Help:
+    """Decide whether a disputed help counts, and tell both sides why.
+
+    Wrong times or people are put right by `correcting`. Disputed help is never paid from the recipient's
+    card: if it counts, it is approved as new hours. If it does not count and had been requested, the
+    community looks for another helper.
+    """
+    with transaction.atomic():
+        row = lock_help(row, by, KEEPER_PERMISSION)
+        require(row.objected_at, _("这件事已经有人办完了。"))
+        require_impartial_worker(row, by)
+        require(collapse_whitespace(why), _("请写一句查下来是怎么回事，两边都会看到。"))
+        row.answer, row.answered_by, row.objected_at = collapse_whitespace(why)[:200], get_ledger_identity(by), None
+        if not counts:
+            reverse_help_credit(row, by, now)
+            row.state, row.why, row.decided_at = State.REFUSED, row.answer, now
+            _renew_help_request(row, now)
+        elif row.state == State.GIVEN:
+            row.state, row.confirmer, row.from_card = State.CONFIRMED, get_ledger_identity(by), False
+        elif row.from_card:
+            if row.state in {State.CREDITED, State.HELD}:
+                reverse_help_credit(row, by, now)
+                row.state, row.approver, row.why = State.CONFIRMED, "", ""
+            row.from_card = False
+        row.save()
+        notices.withdraw_pending_notices(row, now)
+        notices.notify_help_parties(row, notices.ANSWERED, now, why=row.answer)
+        if row.objection == Objection.NO:
+            publish_event(HelpReviewed(str(row.uuid), counts, now))
+    return row
+
+
+def _renew_help_request(row: Help, now: datetime) -> None:
+    if row.requested and row.served is not None and row.served.left_on is None:
+        kept = {name: getattr(row, name) for name in ("service", "served", "words", "from_card", "redeemed", "risky")}
+        Help.objects.create(state=State.ASKED, place_path=row.served.place_path, asked_at=now, requested=True, **kept)
+
+
+def on_visit_denied(event: VisitDenied) -> None:
+    """Record the denial of a care visit as an objection to its hours."""
+    rows = Help.objects.filter(uuid=event.help, state__in=RECORDED)
+    rows.update(objection=Objection.NO, objected_at=event.at, answer="", answered_by="")

@@ -1,0 +1,71 @@
+"""Redeeming saved hours for help; the hours pass to the helper only when the help is approved."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+
+from django.db import transaction
+from django.db.models import Sum
+from django.utils.translation import gettext as _
+
+from mulin.apps.timebank.actions import helping
+from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION, require_redemption_age, require_still_resident
+from mulin.apps.timebank.models import Account, Help, Holder, Service
+from mulin.apps.timebank.rules.refusal_text import describe_ledger_refusal, format_minutes
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.people.models import Person
+from mulin.core.records import idempotency
+from mulin.core.refusals import require
+
+State = Help.State
+UNPAID = (State.ASKED, State.PLANNED, State.GIVEN, State.CONFIRMED)
+
+
+def _sum_reserved_minutes(person: Person) -> int:
+    rows = Help.objects.filter(served=person, from_card=True, state__in=UNPAID)
+    return rows.aggregate(n=Sum("redeemed"))["n"] or 0
+
+
+def require_redemptions_covered(holder: Holder) -> None:
+    """Refuse if a transfer in this transaction left too few minutes to pay for the holder's open redemptions."""
+    if offered := _sum_reserved_minutes(holder.person):
+        card = Account.objects.get(pk=holder.account)
+        said = _("卡里要留下 %(time)s，付已经兑换、还没帮完的忙。不要那个忙了，请先取消。") % {
+            "time": format_minutes(offered)
+        }
+        require(card.posted - card.held_out >= offered, said)
+
+
+def require_spendable_minutes(person: Person, minutes: int, now: datetime) -> None:
+    """Refuse unless a person may spend this many minutes on top of those reserved for other help."""
+    require_still_resident(person)
+    require_redemption_age(person, now)
+    require(minutes > 0, _("时间要多于 0 分钟。"))
+    card = Account.objects.filter(pk__in=Holder.objects.filter(person=person).values("account")).first()
+    room = 0
+    if card is not None:
+        require(card.status == "open", describe_ledger_refusal(f"account_{card.status}"))
+        room = max(0, card.posted - card.held_out - _sum_reserved_minutes(person))
+    require(minutes <= room, describe_ledger_refusal("floor", f"room={room}"))
+    require(timedelta(minutes=minutes) <= helping.MAX_HELP_DURATION, _("一次最多约 12 小时，请分几次约。"))
+
+
+def redeem_hours(
+    *, holder: Holder, minutes: int, by: Viewer, now: datetime, service: str = "", words: str = "", key: str = ""
+) -> Help:
+    """Request help to be paid with at most this many minutes; if nobody helps, they stay on the card."""
+    gate.require_permission(by, KEEPER_PERMISSION, holder)
+    with transaction.atomic():
+        earlier = idempotency.claim_form_token(key, now=now)
+        if earlier is not None:
+            return Help.objects.get(uuid=earlier)
+        person = Holder.objects.select_for_update().get(pk=holder.pk).person
+        require_spendable_minutes(person, minutes, now)
+        row = helping.request_or_offer_help(
+            person=person, service=service or Service.VISIT, words=words, offers=False, from_card=True, by=by, now=now
+        )
+        row.redeemed = minutes
+        row.save(update_fields=["redeemed"])
+        idempotency.store_form_token_result(key, str(row.uuid))
+    return row

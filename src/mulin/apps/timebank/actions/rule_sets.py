@@ -1,0 +1,88 @@
+"""Setting the time bank's rules; a rule set is immutable and records its author, so it needs no register entry."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from datetime import UTC, date, datetime, timedelta
+from typing import Any
+
+from django.db import transaction
+from django.http import Http404
+from django.utils.translation import gettext as _
+
+from mulin import canon
+from mulin.apps.timebank import ledger_store
+from mulin.apps.timebank.models import RuleSet
+from mulin.apps.timebank.rules.packs import DEFAULT_PACK, LOCAL_PACK, RulePack, list_rule_gaps, load_rule_packs
+from mulin.core.gate import Viewer
+from mulin.core.i18n.language import is_english_active
+from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.records.calendar import VERB
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Refusal, require
+from mulin.engines.typeset.dates import format_chinese_date, format_english_date
+
+BEGINNING = date(2000, 1, 1)
+
+
+def _build_rule_set(pack: RulePack, starts_on: date, ends_on: date | None, by: str, now: datetime) -> RuleSet:
+    return RuleSet(
+        code=f"{pack.code}-{starts_on:%Y%m%d}",
+        pack=pack.code,
+        starts_on=starts_on,
+        ends_on=ends_on,
+        source=pack.texts["source"],
+        figures=canon.to_canonical_json(pack.figures),
+        set_by=by,
+        set_at=now,
+    )
+
+
+def create_initial_rules(*, using: str, **_: Any) -> None:
+    """Create the initial time-bank rules after a migration, if there are none."""
+    if not RuleSet.objects.using(using).exists():
+        _build_rule_set(
+            load_rule_packs()[DEFAULT_PACK], BEGINNING, None, "system", datetime(2000, 1, 1, tzinfo=UTC)
+        ).save(using=using)
+
+
+def adopt_rule_pack(
+    *,
+    pack: str,
+    starts_on: date,
+    ends_on: date | None = None,
+    own: Mapping[str, int] | None = None,
+    decided: str = "",
+    by: Viewer,
+    now: datetime,
+) -> RuleSet:
+    """Put a rule pack in force from a future day; the previous rules end the day before.
+
+    The sub-district's `own` figures replace the pack's; `decided` says where they were laid down.
+    """
+    if not by.can_somewhere(VERB) or pack not in load_rule_packs():
+        raise Http404
+    if starts_on <= to_local_date(now):
+        raise Refusal(_("新规则最早从明天起：今天已经记的时间，按今天的规则。"))
+    if ends_on is not None and ends_on < starts_on:
+        raise Refusal(_("结束的日子比开始还早，请核对。"))
+    require(not own or decided.strip(), _("改了数字，请写清是哪次会议、哪份文件定的，大家好查。"))
+    chosen, say = load_rule_packs()[pack], format_english_date if is_english_active() else format_chinese_date
+    if own:
+        chosen = RulePack(LOCAL_PACK, {"source": collapse_whitespace(decided)[:300]}, {**chosen.figures, **own})
+    with transaction.atomic():
+        last = RuleSet.objects.select_for_update().order_by("-starts_on").first()
+        if last is not None and last.starts_on >= starts_on:
+            raise Refusal(_("已经定了从 %(day)s 起的规则，新的要从更晚的日子起。") % {"day": say(last.starts_on)})
+        if last is not None and (last.ends_on is None or last.ends_on >= starts_on):
+            last.ends_on = starts_on - timedelta(days=1)
+            last.save(update_fields=["ends_on"])
+        row = _build_rule_set(chosen, starts_on, ends_on, by.ref, now)
+        row.save()
+        # Checked after saving: the refusal rolls the transaction back.
+        for first, until in list_rule_gaps(ledger_store.list_ledger_policies()):
+            raise Refusal(
+                _("从 %(first)s 到 %(until)s 没有规则，那几天的时间记不进去。请把日期接上。")
+                % {"first": say(first), "until": say(until) if until else ""}
+            )
+    return row

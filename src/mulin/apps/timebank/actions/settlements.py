@@ -1,0 +1,131 @@
+"""Settlements of hours between communities: drawn up by one worker, signed by each community, posted by another."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from django.db import transaction
+from django.http import Http404
+from django.utils.translation import gettext as _
+
+from mulin import canon
+from mulin.apps.timebank import ledger_store
+from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION, post_or_refuse
+from mulin.apps.timebank.models import Account, Clearing, Signature
+from mulin.apps.timebank.queries import community_balances
+from mulin.apps.timebank.rules.participants import get_ledger_identity, is_participant, strip_ref_prefix
+from mulin.core.access.models import Login
+from mulin.core.gate import Viewer
+from mulin.core.places.models import Place
+from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.places.queries import find_subdistrict
+from mulin.core.refusals import Refusal, require
+from mulin.engines.ledger import Command, Settings
+
+PARTNER_ACCOUNTS_ABOVE = 10  # accounts 1 to 4 are those every ledger begins with
+
+
+def may_manage_all_hours(viewer: Viewer) -> bool:
+    """Return whether the viewer manages the time bank of the whole sub-district."""
+    place = find_subdistrict()
+    return place is not None and viewer.can(KEEPER_PERMISSION, place.path)
+
+
+def list_signing_paths(viewer: Viewer) -> set[str]:
+    """Return the places where the viewer's own role manages hours; the sub-district signs for no community."""
+    return {grant.path for grant in viewer.grants if grant.verb == KEEPER_PERMISSION}
+
+
+def _require_subdistrict_keeper(by: Viewer) -> None:
+    if not may_manage_all_hours(by):
+        raise Http404
+
+
+def create_settlement(*, by: Viewer, now: datetime) -> Clearing:
+    """Draw up a settlement of the current balances between communities; nothing is posted yet."""
+    _require_subdistrict_keeper(by)
+    with transaction.atomic():
+        waiting = Clearing.objects.select_for_update().filter(agreed_at=None).first()
+        if waiting is not None:
+            raise Refusal(_("还有一张结算单等着同事核对，先把那一张办完。"))
+        lines = {one.path: one.open for one in community_balances.compute_community_balances() if one.open}
+        require(lines, _("社区之间现在谁也不欠谁。"))
+        row = Clearing.objects.create(
+            lines=canon.to_canonical_json(lines), drawn_by=get_ledger_identity(by), drawn_at=now
+        )
+        Signature.objects.bulk_create(
+            Signature(clearing=row, place=one) for one in Place.objects.filter(path__in=lines)
+        )
+    return row
+
+
+def sign_settlement(*, row: Clearing, path: str, by: Viewer, now: datetime, objection: str = "") -> Signature:
+    """Sign a community's own line of a settlement, or record its `objection` instead."""
+    with transaction.atomic():
+        row = Clearing.objects.select_for_update().get(pk=row.pk)
+        line = row.signatures.filter(place__path=path).first() if path in list_signing_paths(by) else None
+        if line is None:
+            raise Http404
+        require(row.agreed_at is None, _("已经结清，记进了账本。"))
+        require(not is_participant(by, {row.drawn_by}), _("这张结算单是您做的，要请另一位同事来核对。"))
+        others = set(row.signatures.exclude(pk=line.pk).values_list("signed_by", flat=True))
+        require(not is_participant(by, others), _("您已经替另一个社区签过了，这一边要请别的同事签。"))
+        line.objection, line.signed_by = collapse_whitespace(objection)[:200], get_ledger_identity(by)
+        line.signer, line.signed_at = (
+            Login.objects.filter(uuid=strip_ref_prefix(by.ref)).first(),
+            None if line.objection else now,
+        )
+        line.save()
+    return line
+
+
+def post_settlement(*, row: Clearing, by: Viewer, now: datetime) -> Clearing:
+    """Post a settlement that every community has signed, as one linked posting over their accounts."""
+    _require_subdistrict_keeper(by)
+    with transaction.atomic():
+        row = Clearing.objects.select_for_update().get(pk=row.pk)
+        if row.agreed_at is not None:
+            return row
+        if is_participant(by, {row.drawn_by}):
+            raise Refusal(_("这张结算单是您做的，要请另一位同事来核对。"))
+        lines = list(row.signatures.select_related("place").order_by("place__path"))
+        missing = _("、").join(line.place.title for line in lines if line.signed_at is None)
+        require(not missing, _("%(names)s还没有签，不能结清。") % {"names": missing})
+        require(not is_participant(by, {line.signed_by for line in lines}), _("您替社区签过字，要请另一位同事来结清。"))
+        commands = list[Command]()
+        accounts = dict(Account.objects.filter(kind="partner").values_list("owner", "id"))
+        for place, (path, minutes) in enumerate(sorted(community_balances.parse_settlement_lines(row).items())):
+            owner, key, at = f"place:{path}", f"{row.uuid}:{place}", ledger_store.to_ledger_timestamp(now)
+            if owner not in accounts:
+                accounts[owner] = max([PARTNER_ACCOUNTS_ABOVE, *accounts.values()]) + 1
+                opened = Settings("partner", owner, None)
+                commands.append(
+                    Command(
+                        f"open-{accounts[owner]}",
+                        "open",
+                        accounts[owner],
+                        at=at,
+                        made_by=row.drawn_by,
+                        approved_by=get_ledger_identity(by),
+                        settings=opened,
+                    )
+                )
+            sides = (ledger_store.ISSUE, accounts[owner]) if minutes > 0 else (accounts[owner], ledger_store.ISSUE)
+            commands.append(
+                Command(
+                    key, "clear", *sides, abs(minutes), at=at, made_by=row.drawn_by, approved_by=get_ledger_identity(by)
+                )
+            )
+        post_or_refuse(commands, now=now)
+        row.agreed_by, row.agreed_at = get_ledger_identity(by), now
+        row.save(update_fields=["agreed_by", "agreed_at"])
+    return row
+
+
+def discard_settlement(*, row: Clearing, by: Viewer, now: datetime) -> None:  # noqa: ARG001 - as every action is called
+    """Delete a settlement that has not been posted, as when its figures are wrong or out of date."""
+    _require_subdistrict_keeper(by)
+    with transaction.atomic():
+        row = Clearing.objects.select_for_update().get(pk=row.pk)
+        require(row.agreed_at is None, _("已经结清了，不能作废。"))
+        row.delete()

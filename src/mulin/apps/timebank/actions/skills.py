@@ -1,0 +1,92 @@
+"""Offering, withdrawing and requesting skills."""
+
+from __future__ import annotations
+
+import re
+from datetime import datetime
+
+from django.db import transaction
+from django.utils.translation import gettext as _
+from django.utils.translation import override
+
+from mulin.apps.timebank.actions import helping, notices
+from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION, require_still_resident
+from mulin.apps.timebank.models import Help, Skill
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.notifications import private_notices
+from mulin.core.parsing import normalize_input
+from mulin.core.people.models import Person
+from mulin.core.people.queries import needs_guardian_consent
+from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records import idempotency
+from mulin.core.refusals import require
+
+MAX_SKILLS = 5
+_TELEPHONE = re.compile(r"(\d[ -]?){7}")
+
+
+def publish_skill(
+    *, person: Person, called: str, service: str, words: str, agreed: bool, by: Viewer, now: datetime, key: str = ""
+) -> None:
+    """Publish a resident's skill; `agreed` is the consent, given directly or to the worker who read it out."""
+    if str(person.uuid) != by.person:
+        require_permission_at(by, KEEPER_PERMISSION, person.place_path)
+    require_still_resident(person)
+    require(agreed, _("本人同意了才能登出来。"))
+    require(not needs_guardian_consent(person, now=now), _("未满十四周岁的，不公开登出来。"))
+    require(
+        not _TELEPHONE.search(normalize_input(f"{called}，{words}")),
+        _("这里大家都看得到，请不要写电话。有人要请，社区会来约。"),
+    )
+    with transaction.atomic():
+        if idempotency.claim_form_token(key, now=now) is None:
+            require(Skill.objects.filter(person=person).count() < MAX_SKILLS, _("一个人最多登五样本事。"))
+            said = {"called": collapse_whitespace(called), "service": service, "words": collapse_whitespace(words)}
+            Skill.objects.create(person=person, agreed_at=now, recorded_by=by.ref, **said)
+
+
+def withdraw_skill(*, skill: Skill, by: Viewer) -> None:
+    """Remove a published skill; help that was already requested continues."""
+    gate.require_permission(by, "withdraw", skill)
+    skill.delete()
+
+
+def request_skill(*, skill: Skill, person: Person, words: str, by: Viewer, now: datetime, key: str = "") -> Help:
+    """Request help from the neighbour who offers a skill; the requester's workers arrange it."""
+    require(skill.person_id != person.pk, _("帮忙的和被帮的是同一个人，不能记时间。"))
+    with transaction.atomic():
+        asked = Help.objects.filter(state=Help.State.ASKED, served=person, helper=skill.person, service=skill.service)
+        if str(person.uuid) != by.person:
+            require_permission_at(by, KEEPER_PERMISSION, person.place_path)
+        if earlier := asked.first():
+            return earlier
+        said = words or skill.words
+        row = helping.request_or_offer_help(
+            person=person, service=skill.service, words=said, offers=False, by=by, now=now, key=key
+        )
+        if row.helper_id is None and row.state == Help.State.ASKED:
+            row.helper = skill.person
+            row.save(update_fields=["helper"])
+            with override("zh-hans"):
+                text = _("有邻居想请您帮忙（%(what)s），社区会来约时间。") % {"what": row.get_service_display()}
+            private_notices.queue_personal_notes(
+                [private_notices.PersonalNote(skill.person, notices.build_notice_reference(row), text)], by=by, now=now
+            )
+    return row
+
+
+def volunteer_for_service(*, person: Person, service: str, path: str, by: Viewer, now: datetime) -> Help:
+    """Answer a call for help with an offer, which goes to the workers of the community at `path`."""
+    if str(person.uuid) != by.person:
+        require_permission_at(by, KEEPER_PERMISSION, person.place_path)
+    with transaction.atomic():
+        offers = Help.objects.filter(state=Help.State.OFFERED, helper=person, service=service)
+        if earlier := offers.filter(place_path__startswith=path).first():
+            return earlier
+        row = helping.request_or_offer_help(person=person, service=service, words="", offers=True, by=by, now=now)
+        if not row.place_path.startswith(path):
+            row.place_path = path
+            row.save(update_fields=["place_path"])
+    return row

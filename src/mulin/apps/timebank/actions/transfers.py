@@ -1,0 +1,91 @@
+"""Transfers that need no approval: donating to the pool, repaying, and taking back a wrong entry."""
+
+from __future__ import annotations
+
+import uuid
+from datetime import datetime
+
+from django.db import transaction
+from django.db.models import Q
+from django.http import Http404
+from django.utils.translation import gettext as _
+
+from mulin.apps.timebank import ledger_store
+from mulin.apps.timebank.actions.accounts import (
+    KEEPER_PERMISSION,
+    post_or_refuse,
+    require_still_resident,
+    require_uninvolved_worker,
+)
+from mulin.apps.timebank.actions.redemptions import redeem_hours, require_redemptions_covered
+from mulin.apps.timebank.models import Account, Holder, Posting
+from mulin.apps.timebank.queries.statement import REVERSIBLE_KINDS
+from mulin.apps.timebank.rules.participants import get_ledger_identity, is_participant
+from mulin.core.gate import Viewer
+from mulin.core.refusals import Refusal, require
+from mulin.engines.ledger import Command
+
+__all__ = ["donate_to_pool", "redeem_hours", "repay_debt", "reverse_posting"]
+
+
+def _require_owner_or_worker(holder: Holder, by: Viewer) -> None:
+    """Raise 404 unless the actor owns the account or is a worker of its place."""
+    if str(holder.person.uuid) != by.person and not by.can(KEEPER_PERMISSION, holder.place_path):
+        raise Http404
+
+
+def donate_to_pool(*, holder: Holder, minutes: int, by: Viewer, now: datetime, key: str) -> None:
+    """Donate minutes to the public pool, for neighbours who have none."""
+    _require_owner_or_worker(holder, by)
+    require_still_resident(holder.person)
+    require(key, _("请重新打开这一页。"))
+    move = Command(
+        key,
+        "donate",
+        holder.account,
+        ledger_store.POOL,
+        minutes,
+        at=ledger_store.to_ledger_timestamp(now),
+        made_by=get_ledger_identity(by),
+    )
+    with transaction.atomic():
+        post_or_refuse([move], now=now)
+        require_redemptions_covered(holder)
+
+
+def reverse_posting(*, holder: Holder, number: int, by: Viewer, now: datetime) -> None:
+    """Reverse a mistaken gift, donation, use or grant with a new ledger row; the old row stays."""
+    row = Posting.objects.filter(
+        Q(src=holder.account) | Q(dst=holder.account), pk=number, kind__in=REVERSIBLE_KINDS
+    ).first()
+    if row is None or not by.can(KEEPER_PERMISSION, holder.place_path):
+        raise Http404
+    require_uninvolved_worker(by, *(one.person for one in Holder.objects.filter(account__in=[row.src, row.dst])))
+    if is_participant(by, {row.approved_by or row.made_by}):
+        raise Refusal(_("这一笔是您记的，要请另一位同事来更正。"))
+    back = Command(
+        f"{row.key}:back"[-64:],
+        "reversal",
+        reverses=row.key,
+        at=ledger_store.to_ledger_timestamp(now),
+        made_by=row.approved_by or row.made_by,
+        approved_by=get_ledger_identity(by),
+        reason="correction",
+    )
+    post_or_refuse([back], now=now)
+
+
+def repay_debt(*, holder: Holder, by: Viewer, now: datetime) -> int:
+    """Repay what a correction lent to a card, as far as its balance allows; return the minutes repaid."""
+    _require_owner_or_worker(holder, by)
+    with transaction.atomic():
+        Holder.objects.select_for_update().get(pk=holder.pk)
+        card = Account.objects.get(pk=holder.account)
+        minutes = min(card.owed, card.posted - card.held_out)
+        require(minutes > 0, _("没有可以还的。"))
+        at, who = ledger_store.to_ledger_timestamp(now), get_ledger_identity(by)
+        post_or_refuse(
+            [Command(str(uuid.uuid4()), "repay", holder.account, ledger_store.DEBT, minutes, at=at, made_by=who)],
+            now=now,
+        )
+    return minutes

@@ -1,0 +1,66 @@
+"""The staff list of hours that still have to be entered in the national volunteer system."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from django.http import HttpResponse
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy, gettext_noop
+
+from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
+from mulin.apps.timebank.actions.volunteer_system import mark_hours_reported
+from mulin.apps.timebank.forms.administration import MarkReportedForm
+from mulin.apps.timebank.models import Help
+from mulin.apps.timebank.queries.helps import select_unreported_help
+from mulin.apps.timebank.rules.refusal_text import format_minutes
+from mulin.apps.timebank.table import export_national_report_rows
+from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
+from mulin.core.places.queries import get_community_title
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import Action, Cell, Column, Export, Listing, serve_list
+
+
+@declare_page_access(verb=KEEPER_PERMISSION, post=True)
+def list_unreported_hours(request: Request) -> HttpResponse:
+    """List the unreported hours for export; there are no filters, because all are marked as reported at once."""
+    now = timezone.now()
+    rows = select_unreported_help(request.viewer, start_of_day(to_local_date(now)))
+    mark = Action(
+        _("标记为已上报"),
+        lambda form: mark_hours_reported(**form.cleaned_data, by=request.viewer, now=now),
+        partial(MarkReportedForm, initial={"before": to_local_date(now)}),
+        offered=rows.exists(),
+        note=_("请先把导出的记录录入全国志愿服务信息系统。以后更正过的会重新列出。"),
+        icon="check",
+    )
+    listing = Listing(
+        title=gettext_lazy("时长上报"),
+        subtitle=_("截至昨天未录入全国志愿服务信息系统的记录，不会自动上传"),
+        rows=rows,
+        columns=[
+            Column(
+                _("志愿者"),
+                lambda row: Cell(row.helper.name, reverse("timebank:help", args=[row.uuid])),
+                sort="helper__name",
+            ),
+            Column(_("服务内容"), lambda row: row.get_service_display()),
+            Column(_("服务时间"), "began", sort="began"),
+            Column(_("记入时长"), lambda row: format_minutes(row.minutes if row.state == Help.State.CREDITED else 0)),
+            Column(_("已上报时长"), lambda row: format_minutes(row.reported) if row.reported else ""),
+            Column(_("记录单位"), lambda row: get_community_title(row.place_path), sort="place_path"),
+        ],
+        export=Export(
+            lambda found: Disclosure(
+                iter_column_uuids(found, "helper__uuid"), "hours", gettext_noop("上报志愿服务时间")
+            ),
+            export_national_report_rows,
+        ),
+        actions={"mark": mark},
+        primary="mark",
+        default_post="mark",
+    )
+    return serve_list(request, listing, "timebank/list.html", {"section": "report"})

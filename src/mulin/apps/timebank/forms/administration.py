@@ -1,0 +1,76 @@
+"""Forms for checking a certificate, joining a team, marking hours as reported, and choosing rules."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django import forms
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.timebank.rules.packs import load_rule_packs
+from mulin.core.forms.fields import DayField, WholeNumberField
+
+# what is typed, the figure of the rules it is, and how much one of it counts there
+FIGURES = {
+    "day_hours": ("day_cap", 60),
+    "store_hours": ("store_cap", 60),
+    "years": ("expiry_days", 365),
+    "redeem_age": ("redeem_age", 1),
+}
+
+
+class CertificateNumberForm(forms.Form):
+    """A form for the number printed on a certificate."""
+
+    UNKNOWN = _("没有这个编号的证明。请再对一遍；没有抄错的话，这张证明不是这里开的。")
+
+    number = forms.CharField(
+        label=_("证明上的编号"),
+        max_length=40,
+        widget=forms.TextInput(attrs={"autocomplete": "off", "autocapitalize": "characters"}),
+    )
+
+
+class TeamMemberForm(forms.Form):
+    """A form for naming a new member of a volunteer team."""
+
+    name = forms.CharField(label=_("队员"), max_length=120, help_text=_("姓名或爱心储蓄卡的卡号"))
+
+
+class MarkReportedForm(forms.Form):
+    """A form for the date of the export that was entered in the national volunteer system."""
+
+    before = DayField(label=_("导出日期"))
+
+
+class RuleSetForm(forms.Form):
+    """A form for adopting a rule pack from a given day, optionally with local figures."""
+
+    pack = forms.ChoiceField(label=_("参照规则"))
+    starts_on = DayField(label=_("生效日期"))
+    ends_on = DayField(label=_("截止日期"), required=False, help_text=_("试行的才填；后面的日子要另定规则"))
+
+    day_hours = WholeNumberField(
+        label=_("一天最多记几小时"),
+        required=False,
+        min_value=1,
+        max_value=24,
+        help_text=_("空着，就照上面选的"),
+        error_messages={"max_value": _("一天只有 24 小时。")},
+    )
+    store_hours = WholeNumberField(label=_("一个人最多存几小时"), required=False, min_value=1, max_value=100_000)
+    years = WholeNumberField(label=_("存满几年过期"), required=False, min_value=1, max_value=50)
+    redeem_age = WholeNumberField(label=_("满几岁才能兑换服务"), required=False, min_value=1, max_value=100)
+    decided = forms.CharField(
+        label=_("依据"), required=False, max_length=300, help_text=_("改了数字的要写，大家看得到")
+    )
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["pack"].choices = [(code, pack.title) for code, pack in load_rule_packs().items()]  # type: ignore[attr-defined]
+
+    def said(self) -> dict[str, Any]:
+        """Return the cleaned data, with the sub-district's own figures converted to the ledger's units."""
+        data = self.cleaned_data
+        own = {figure: data[name] * unit for name, (figure, unit) in FIGURES.items() if data[name]}
+        return {name: data[name] for name in ("pack", "starts_on", "ends_on", "decided")} | {"own": own}

@@ -1,0 +1,131 @@
+"""PDFs about many people: the yearly poster, a team's roster, and a settlement between communities."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import date
+
+from django.http import HttpRequest, HttpResponse
+from django.urls import reverse
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop, pgettext
+
+from mulin.apps.timebank.models import Clearing
+from mulin.apps.timebank.paper import build_letterhead, format_local_date, format_print_date
+from mulin.apps.timebank.queries import community_balances, totals
+from mulin.apps.timebank.queries.anchored_head import find_anchored_head
+from mulin.apps.timebank.rules.refusal_text import format_minutes
+from mulin.core.exports.disclosure import NOBODY, Disclosure
+from mulin.core.exports.pdf_response import render_pdf_response
+from mulin.core.groups.models import Group
+from mulin.core.people.models import Person
+from mulin.core.places.queries import find_subdistrict, list_communities
+from mulin.core.records.days import to_local_date
+from mulin.engines import typeset
+
+WRITE_MM, LINES = 12, 16  # a row one can write in, and how many fit on the page
+
+
+def _get_subdistrict_path() -> str:
+    place = find_subdistrict()
+    return place.path if place else ""
+
+
+def render_year_poster(request: HttpRequest, number: int, *, today: date) -> HttpResponse:
+    """Render the notice-board poster of a year's hours, with the same figures as the public page."""
+    whole, places = totals.compute_year_totals(number)
+    pool = totals.compute_pool_year(number)
+    blocks: list[typeset.Block] = []
+    if whole:
+        facts = [
+            (_("去帮忙的"), _("%(n)s 位邻居，%(times)s 次") % {"n": whole.helpers, "times": whole.times}),
+            (_("一共"), format_minutes(whole.minutes)),
+        ]
+        blocks.append(typeset.Facts(facts, large=True))
+    else:
+        few = _("帮忙的邻居还不到 %(least)s 位。人少的时候不公布数字，免得认出是谁。") % {
+            "least": totals.MIN_PUBLIC_HELPERS
+        }
+        blocks.append(typeset.Paragraph(few))
+    if places:
+        columns = [typeset.Column(_("社区"), 5)]
+        columns += [typeset.Column(title, 2, "right") for title in (pgettext("column", "邻居"), _("次数"))]
+        columns.append(typeset.Column(_("时间"), 4, "right"))
+        rows = [(title, str(some.helpers), str(some.times), format_minutes(some.minutes)) for title, some in places]
+        blocks.append(typeset.Table(columns, rows))
+    flowed = {
+        "donated": format_minutes(pool.donated),
+        "surplus": format_minutes(pool.surplus),
+        "granted": format_minutes(pool.granted),
+    }
+    kept = _("公益时间池：大家捐了 %(donated)s，超过上限转来 %(surplus)s，给了要人帮的邻居 %(granted)s。") % flowed
+    if number == today.year:
+        kept += _("现在还有 %(left)s。") % {"left": format_minutes(totals.get_pool_balance())}
+    blocks.append(typeset.Paragraph(kept))
+    end = find_anchored_head()
+    if end:
+        said = _("到 %(day)s，账本有 %(rows)s 行，末尾是 %(head)s。改了一行就对不上，在网页上可以对。")
+        blocks.append(typeset.Paragraph(said % {"day": format_print_date(end.day), "rows": end.rows, "head": end.head}))
+    piece = typeset.Poster(
+        kind=_("爱心储蓄卡"),
+        title=_("%(year)s 年的账") % {"year": number},
+        blocks=blocks,
+        day=today,
+        link=request.build_absolute_uri(f"{reverse('timebank:bank')}?year={number}"),
+        scan=_("扫一扫，看账"),
+        day_code=end.code if end else "",
+        **build_letterhead(_get_subdistrict_path()),
+    )
+    return render_pdf_response("poster", piece, file=f"hours-{number}", discloses=NOBODY)
+
+
+def render_team_roster(row: Group, people: Sequence[Person], *, today: date) -> HttpResponse:
+    """Render a volunteer team's sheet, with blanks for times, recipients and their signatures."""
+    piece = typeset.ListSheet(
+        title=_("%(team)s：帮忙登记") % {"team": row.title},
+        day=today,
+        columns=[
+            typeset.Column(_("队员"), 3),
+            typeset.Column(_("哪天、几点到几点"), 5),
+            typeset.Column(_("帮谁、帮什么"), 5),
+            typeset.Column(_("被帮的人签名"), 4),
+        ],
+        rows=[(person.name, "", "", "") for person in people],
+        intro=[_("只有事先约好的才能记时间。填好交到社区窗口，由没有参加的同事批准。")],
+        blank_rows=max(2, LINES - len(people)),
+        row_mm=WRITE_MM,
+        **build_letterhead(row.place.path),
+    )
+    discloses = Disclosure([person.uuid for person in people], "name", gettext_noop("打印义工队的登记表"))
+    return render_pdf_response("list", piece, file="team", place_path=row.place.path, discloses=discloses)
+
+
+def render_settlement(row: Clearing) -> HttpResponse:
+    """Render a settlement of who owes whom, for the communities to sign before it is posted."""
+    titles = {place.path: place.title for place in list_communities()}
+    lines = community_balances.list_settlement_debts(row, titles)
+    columns = [typeset.Column(_("哪个社区"), 4), typeset.Column(_("还给哪个社区"), 4), typeset.Column(_("时间"), 3)]
+    agreed = _("已经结清，记进了账本。") if row.agreed_at else _("还没有结清：两边核对签字以后，由另一位同事记进账本。")
+    signed = [
+        (
+            line.place.title,
+            f"{line.signer or ''} {format_local_date(line.signed_at)}" if line.signed_at else _("还没有签"),
+        )
+        for line in row.signatures.select_related("place", "signer").order_by("place__path")
+    ]
+    piece = typeset.Record(
+        title=_("社区之间的结算单"),
+        standing=agreed,
+        blocks=[
+            typeset.Paragraph(_("邻居跨社区帮忙，帮出去比别人来帮多的，少的一方记着还。")),
+            typeset.Table(columns, [(who, to, format_minutes(minutes)) for who, to, minutes in lines]),
+            *([typeset.Facts(signed)] if signed else []),
+            typeset.Signing(
+                [titles.get(path, path) for path in sorted(community_balances.parse_settlement_lines(row))]
+            ),
+        ],
+        day=to_local_date(row.drawn_at),
+        proof=_("由账本里批准过的帮忙算出，到 %(day)s 为止。") % {"day": format_local_date(row.drawn_at)},
+        **build_letterhead(_get_subdistrict_path()),
+    )
+    return render_pdf_response("record", piece, file="between", discloses=NOBODY)

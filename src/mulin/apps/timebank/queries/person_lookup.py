@@ -1,0 +1,89 @@
+"""Finding the resident whom a worker means: by name, by name and address, or by card number."""
+
+from __future__ import annotations
+
+from django.db.models import Q, QuerySet
+from django.utils.translation import gettext as _
+
+from mulin.apps.timebank.models import Account, Holder, LostCard
+from mulin.apps.timebank.rules.account_numbers import is_account_number
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.people import queries as people
+from mulin.core.people.models import Person
+from mulin.core.refusals import Refusal, require
+
+
+def match_card_number(number: int) -> Q:
+    """Return a filter for the holder whose valid card has this number."""
+    return Q(card=number) | Q(card=None, account=number)
+
+
+def require_card_not_lost(text: str, viewer: Viewer) -> None:
+    """Refuse a card number that was reported lost, telling the worker to take the card back."""
+    if is_account_number(text):
+        lost = LostCard.objects.filter(
+            number=int(text), holder__in=gate.filter_visible(Holder.objects.all(), viewer, "desk")
+        )
+        require(not lost.exists(), _("这张卡挂失了，不能再用，请收回。持卡人有新卡，可以按姓名查。"))
+
+
+def find_holder_by_card_number(text: str, viewer: Viewer) -> Holder | None:
+    """Return the holder of a card number, or None if it is no valid number or the viewer may not see it."""
+    if not is_account_number(text):
+        return None
+    rows = gate.filter_visible(Holder.objects.select_related("person"), viewer, "desk")
+    return rows.filter(match_card_number(int(text))).first()
+
+
+def find_person_id_by_card(text: str) -> int | None:
+    """Return the id of the person whose card has this number, or None; every people search uses it."""
+    return (
+        Holder.objects.filter(match_card_number(int(text))).values_list("person", flat=True).first()
+        if is_account_number(text)
+        else None
+    )
+
+
+def get_own_card(person: Person) -> Holder:
+    """Return a person's time-bank card; refuse if there is none yet."""
+    holder = Holder.objects.filter(person=person).select_related("person").first()
+    if holder is None:
+        raise Refusal(_("您还没有卡：第一次帮忙批准以后，自动开一张。"))
+    return holder
+
+
+def select_cards_to_close(viewer: Viewer) -> QuerySet[Holder]:
+    """Return the unclosed cards of people who moved away or died, earliest departure first."""
+    used = Account.objects.exclude(status="closed").values("pk")
+    rows = gate.filter_visible(Holder.objects.filter(person__left_on__isnull=False, account__in=used), viewer, "desk")
+    return rows.select_related("person").order_by("person__left_on", "pk")
+
+
+def get_relative_by_card(text: str) -> Person:
+    """Return the owner of a card number typed by a resident, who may not look people up by name."""
+    holder = (
+        Holder.objects.filter(match_card_number(int(text))).select_related("person").first()
+        if is_account_number(text)
+        else None
+    )
+    if holder is None:
+        raise Refusal(_("没有这个卡号，请对着亲属的卡再看一遍。亲属还没有卡的，请到社区窗口办。"))
+    return holder.person
+
+
+def resolve_card_holder(text: str, viewer: Viewer) -> Person:
+    """Return the person whose card is searched for, including people who moved away or died."""
+    try:
+        return resolve_person_or_card(text, viewer)
+    except Refusal:
+        gone = people.list_departed_by_name(text, viewer)
+        if len(gone) != 1:
+            raise
+        return gone[0]
+
+
+def resolve_person_or_card(text: str, viewer: Viewer) -> Person:
+    """Return the one person identified by a card number such as `100016`, or by the usual people search."""
+    holder = find_holder_by_card_number(text, viewer)
+    return holder.person if holder is not None else people.get_person_by_typed_name(text, viewer)

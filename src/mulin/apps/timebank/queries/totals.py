@@ -1,0 +1,156 @@
+"""Totals of hours given, per person, community, team and year, computed from the ledger itself."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from dataclasses import dataclass
+from datetime import date
+from functools import reduce
+from operator import add
+
+from django.db.models import Count, Exists, OuterRef, Q, QuerySet
+from django.db.models import Sum as Total
+
+from mulin.apps.timebank import ledger_store
+from mulin.apps.timebank.models import Account, Holder, Posting
+from mulin.core.groups.models import Group, Membership
+from mulin.core.people.models import Person
+from mulin.core.places.queries import get_community_path, list_communities
+from mulin.core.records.days import end_of_day, start_of_day
+
+MIN_PUBLIC_HELPERS = 10  # figures about fewer people are not shown to everybody
+
+
+def select_credited_postings(first: date, last: date, person: str = "") -> QuerySet[Posting]:
+    """Return the ledger postings of credited help that began between two days, for everybody or one person.
+
+    Reversed postings do not count, and held ones count only once they were settled.
+    """
+    reversed_ = Exists(Posting.objects.filter(reverses=OuterRef("number")))
+    right = Posting.objects.filter(settles=OuterRef("number"), phase="settled").exclude(reversed_)
+    rows = Posting.objects.filter(kind__in=["earn", "exchange"], visit__isnull=False).exclude(reversed_)
+    rows = rows.filter(Q(phase="posted") | Exists(right))
+    rows = rows.filter(
+        began__gte=ledger_store.to_ledger_timestamp(start_of_day(first)),
+        began__lt=ledger_store.to_ledger_timestamp(end_of_day(last)),
+    )
+    if not person:
+        return rows
+    merged = Person.records.filter(merged_into__uuid=person).values_list("uuid", flat=True)  # the ledger keeps both
+    return rows.filter(helper__in=[person, *map(str, merged)])
+
+
+@dataclass(frozen=True)
+class HoursTotal:
+    """A total of help given: how many times, how many minutes, and by how many helpers."""
+
+    times: int = 0
+    minutes: int = 0
+    helpers: int = 0
+
+    def __add__(self, other: HoursTotal) -> HoursTotal:
+        return HoursTotal(self.times + other.times, self.minutes + other.minutes, self.helpers + other.helpers)
+
+    @property
+    def hours(self) -> int:
+        """Return the total in whole hours."""
+        return self.minutes // 60
+
+    @property
+    def shown(self) -> HoursTotal | None:
+        """Return this total, or None if so few people helped that one could be identified."""
+        return self if self.helpers >= MIN_PUBLIC_HELPERS else None
+
+
+def compute_year_totals(number: int) -> tuple[HoursTotal | None, list[tuple[str, HoursTotal]]]:
+    """Return a year's publishable totals of help: overall, and by the helper's community."""
+    rows = select_credited_postings(date(number, 1, 1), date(number, 12, 31)).order_by().values_list("dst")
+    homes = dict(Holder.objects.values_list("account", "place_path"))
+    found: dict[str, HoursTotal] = defaultdict(HoursTotal)
+    for account, times, minutes in rows.annotate(times=Count("number"), all=Total("minutes")):
+        found[get_community_path(homes[account]) if account in homes else ""] += HoursTotal(times, minutes, 1)
+    safe = filter_publishable_totals(found)
+    return reduce(add, found.values(), HoursTotal()).shown, [
+        (place.title, safe[place.path]) for place in list_communities() if place.path in safe
+    ]
+
+
+def filter_publishable_totals(found: dict[str, HoursTotal]) -> dict[str, HoursTotal]:
+    """Return the totals that are safe to publish: subtracted from the overall total they leave 0 or 10+ helpers.
+
+    >>> sorted(filter_publishable_totals({"a": HoursTotal(9, 9, 12), "b": HoursTotal(9, 9, 30), "c": HoursTotal(1, 1, 3)}))
+    ['b']
+    """
+    safe = {path: some for path, some in found.items() if some.shown}
+    left = sum(some.helpers for path, some in found.items() if path not in safe)
+    for path in sorted(safe, key=lambda path: (safe[path].helpers, path)):
+        if left == 0 or left >= MIN_PUBLIC_HELPERS:
+            break
+        left += safe.pop(path).helpers
+    return safe
+
+
+def get_pool_balance() -> int:
+    """Return the minutes now in the public pool."""
+    return Account.objects.filter(kind="pool").aggregate(all=Total("posted"))["all"] or 0
+
+
+@dataclass(frozen=True)
+class PoolYear:
+    """The public pool's inflows and outflows in a year; `helped` is None if the recipients are too few to publish."""
+
+    donated: int
+    surplus: int
+    granted: int
+    helped: int | None
+
+
+def compute_pool_year(number: int) -> PoolYear:
+    """Return the public pool's donations, surpluses and grants in a year, without reversed postings."""
+    reversed_ = Exists(Posting.objects.filter(reverses=OuterRef("number")))
+    first, last = (
+        ledger_store.to_ledger_timestamp(start_of_day(date(number, 1, 1))),
+        ledger_store.to_ledger_timestamp(end_of_day(date(number, 12, 31))),
+    )
+    rows = Posting.objects.filter(kind__in=["donate", "surplus", "grant"], phase="posted", at__gte=first, at__lt=last)
+    found = {
+        kind: (minutes, people)
+        for kind, minutes, people in rows.exclude(reversed_)
+        .order_by()
+        .values_list("kind")
+        .annotate(all=Total("minutes"), people=Count("dst", distinct=True))
+    }
+    none = (0, 0)
+    granted, helped = found.get("grant", none)
+    return PoolYear(
+        found.get("donate", none)[0],
+        found.get("surplus", none)[0],
+        granted,
+        helped if helped >= MIN_PUBLIC_HELPERS else None,
+    )
+
+
+def compute_team_totals(number: int, groups: QuerySet[Group] | list[Group]) -> list[tuple[Group, int, HoursTotal]]:
+    """Return each volunteer team with its member count and a year's total; never individual hours."""
+    first, last = date(number, 1, 1), date(number, 12, 31)
+    hers: dict[str, HoursTotal] = {}
+    rows = select_credited_postings(first, last).order_by().values_list("helper")
+    merged = Person.records.exclude(merged_into=None).values_list("uuid", "merged_into__uuid")
+    kept = {str(other): str(one) for other, one in merged}  # the ledger keeps both
+    for helper, times, minutes in rows.annotate(times=Count("number"), all=Total("minutes")):
+        whose = kept.get(helper or "", helper or "")
+        so_far = hers.get(whose, HoursTotal(helpers=1))
+        hers[whose] = so_far + HoursTotal(times, minutes)
+    belong = Membership.objects.filter(group__in=groups, starts_on__lte=last)
+    belong = belong.filter(Q(ends_on=None) | Q(ends_on__gte=first))
+    members: dict[int, set[str]] = defaultdict(set)
+    for group, person in belong.values_list("group", "person__uuid"):
+        members[group].add(str(person))
+    return [
+        (
+            group,
+            len(members[group.pk]),
+            reduce(add, (hers.get(one, HoursTotal()) for one in members[group.pk]), HoursTotal()),
+        )
+        for group in groups
+    ]

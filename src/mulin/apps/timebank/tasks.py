@@ -1,0 +1,209 @@
+"""Tasks of the workers who manage the time bank."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import date, datetime, timedelta
+from uuid import UUID
+
+from django.db.models import Exists, OuterRef, Q, QuerySet, Value
+from django.db.models.functions import Coalesce
+from django.urls import reverse
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
+from mulin.apps.timebank.actions.settlements import list_signing_paths
+from mulin.apps.timebank.models import Application, Clearing, Help, RuleSet, Signature
+from mulin.apps.timebank.queries import helps
+from mulin.apps.timebank.queries.person_lookup import select_cards_to_close
+from mulin.apps.timebank.rules.laws import compute_recording_deadline
+from mulin.apps.timebank.rules.participants import get_ledger_identity, strip_ref_prefix
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.places.models import Kind as PlaceKind
+from mulin.core.places.models import Place
+from mulin.core.records import calendar, tasks
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.records.tasks import TaskType
+
+State = Help.State
+ADVANCE_NOTICE = timedelta(days=30)
+
+
+def _add_one_week(day: date) -> date:
+    return day + timedelta(days=7)
+
+
+def _make_detail_url_builder(name: str, query: str = "") -> Callable[[str], str]:
+    return lambda key: reverse(f"timebank:{name}", args=[UUID(key)]) + query
+
+
+def _make_queue_url_builder(name: str, query: str = "") -> Callable[[], str]:
+    return lambda: reverse(f"timebank:{name}") + query
+
+
+def _make_list_url_builder(name: str) -> Callable[[str], str]:
+    return lambda _key: reverse(f"timebank:{name}")
+
+
+def _list_viewer_refs(viewer: Viewer) -> set[str]:
+    return {get_ledger_identity(viewer), strip_ref_prefix(viewer.ref)}
+
+
+def _select_help_to_record(viewer: Viewer, now: datetime) -> QuerySet[Help]:
+    rows = gate.filter_visible(Help.objects.filter(objected_at=None), viewer, "desk")
+    return rows.filter(Q(state=State.PLANNED, planned_until__lt=now) | Q(state=State.GIVEN)).exclude(
+        recorder__in=_list_viewer_refs(viewer)
+    )
+
+
+def _select_help_to_approve(viewer: Viewer, _now: datetime) -> QuerySet[Help]:
+    rows = gate.filter_visible(
+        Help.objects.filter(state__in=[State.CONFIRMED, State.HELD], objected_at=None), viewer, "desk"
+    )
+    refs = _list_viewer_refs(viewer)
+    # Whoever took part in an earlier step may not approve, so it is no task of theirs.
+    return rows.exclude(Q(arranger__in=refs) | Q(recorder__in=refs) | Q(confirmer__in=refs) | Q(approver__in=refs))
+
+
+def _select_applications_to_decide(viewer: Viewer, _now: datetime) -> QuerySet[Application]:
+    rows = Application.objects.filter(state=Application.State.ASKED).exclude(entered_by__in=_list_viewer_refs(viewer))
+    return gate.filter_visible(rows, viewer, "desk")
+
+
+def _select_open_settlements(viewer: Viewer, _now: datetime) -> QuerySet[Clearing]:
+    """Return the settlements that are a task: for a community until it answers, for the sub-district until done."""
+    unsigned = Signature.objects.filter(
+        clearing=OuterRef("pk"), place__path__in=list_signing_paths(viewer), signed_by=""
+    )
+    street = Place.objects.filter(
+        viewer.build_scope_filter(KEEPER_PERMISSION, "path"), kind=PlaceKind.STREET, parent=None
+    )
+    return Clearing.objects.filter(Exists(unsigned) | Exists(street), agreed_at=None)
+
+
+def _select_oldest_unreported_help(viewer: Viewer, now: datetime) -> QuerySet[Help]:
+    """Return only the oldest unreported help as the task, because all are reported together."""
+    return Help.objects.filter(
+        pk__in=helps.select_unreported_help(viewer, start_of_day(to_local_date(now))).values("pk")[:1]
+    )
+
+
+def _select_expiring_rule_sets(_viewer: Viewer, now: datetime) -> QuerySet[RuleSet]:
+    later = RuleSet.objects.filter(starts_on__gt=OuterRef("starts_on"))
+    return RuleSet.objects.filter(~Exists(later), ends_on__lte=to_local_date(now) + ADVANCE_NOTICE)
+
+
+def register_tasks() -> None:
+    tasks.register(
+        TaskType(
+            "hours.objection",
+            _("处理服务异议"),
+            KEEPER_PERMISSION,
+            lambda viewer, _now: helps.select_help_in_state(viewer, helps.DISPUTED),
+            day="objected_at",
+            text="helper__name",
+            key="uuid",
+            url=_make_detail_url_builder("help", "?do=next"),
+            pile_url=_make_queue_url_builder("desk", "?state=disputed"),
+            by="arranger",
+        ),
+        TaskType(
+            "hours.asked",
+            _("安排志愿者"),
+            KEEPER_PERMISSION,
+            lambda viewer, _now: helps.select_help_in_state(viewer, State.ASKED),
+            day="asked_at",
+            due=_add_one_week,
+            text="served__name",
+            key="uuid",
+            url=lambda key: f"{reverse('timebank:plan')}?for={UUID(key)}",
+            pile_url=_make_queue_url_builder("desk", "?state=asked"),
+            by="arranger",
+        ),
+        TaskType(
+            "hours.record",
+            _("登记服务时长"),
+            KEEPER_PERMISSION,
+            _select_help_to_record,
+            day=Coalesce("ended", "planned_until"),
+            due=compute_recording_deadline,
+            text="helper__name",
+            key="uuid",
+            url=_make_detail_url_builder("help", "?do=next"),
+            by="arranger",
+            covers=("timebank.Help.planned_until",),
+        ),
+        TaskType(
+            "hours.approve",
+            _("审核服务时长"),
+            KEEPER_PERMISSION,
+            _select_help_to_approve,
+            day="ended",
+            due=compute_recording_deadline,
+            text="helper__name",
+            key="uuid",
+            url=_make_detail_url_builder("help", "?do=next"),
+            pile_url=_make_queue_url_builder("desk"),
+            by="arranger",
+        ),
+        TaskType(
+            "hours.application",
+            _("审核用卡申请"),
+            KEEPER_PERMISSION,
+            _select_applications_to_decide,
+            day="asked_at",
+            due=_add_one_week,
+            text="person__name",
+            key="uuid",
+            url=_make_detail_url_builder("application"),
+            pile_url=_make_queue_url_builder("applications"),
+            by="entered_by",
+        ),
+        TaskType(
+            "hours.close",
+            _("注销储蓄卡"),
+            KEEPER_PERMISSION,
+            lambda viewer, _now: select_cards_to_close(viewer),
+            day="person__left_on",
+            due=lambda day: day + ADVANCE_NOTICE,
+            text="person__name",
+            key="person__uuid",
+            url=lambda key: reverse("timebank:use_desk", args=[UUID(key), "close"]),
+            pile_url=_make_queue_url_builder("find", "?view=to_close"),
+        ),
+        TaskType(
+            "hours.clearing",
+            _("核对结算单"),
+            KEEPER_PERMISSION,
+            _select_open_settlements,
+            day="drawn_at",
+            due=_add_one_week,
+            text=Value(""),
+            key="uuid",
+            url=_make_detail_url_builder("clearing"),
+            by="drawn_by",
+        ),
+        TaskType(
+            "hours.report",
+            _("录入全国志愿服务信息系统"),
+            KEEPER_PERMISSION,
+            _select_oldest_unreported_help,
+            day="ended",
+            due=compute_recording_deadline,
+            text=Value(""),
+            key="uuid",
+            url=_make_list_url_builder("report"),
+        ),
+        TaskType(
+            "hours.rules",
+            _("续订时长规则"),
+            calendar.VERB,
+            _select_expiring_rule_sets,
+            day="ends_on",
+            text=Value(""),
+            key="code",
+            url=_make_list_url_builder("rules"),
+            covers=("timebank.RuleSet.ends_on",),
+        ),
+    )

@@ -1,0 +1,83 @@
+"""Pages on which residents use their own card: donations apply at once, all else after a worker's approval."""
+
+from __future__ import annotations
+
+from django.contrib import messages
+from django.http import Http404, HttpResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.views.decorators.cache import never_cache
+
+from mulin.apps.timebank.actions import applications, transfers
+from mulin.apps.timebank.forms.card_uses import CARD_USES, SELF_SERVICE_USES, CardUseForm
+from mulin.apps.timebank.models import Holder, LostCard
+from mulin.apps.timebank.queries.person_lookup import get_own_card, get_relative_by_card, match_card_number
+from mulin.core.gate import ANONYMOUS
+from mulin.core.people.models import Person
+from mulin.core.people.queries import get_signed_in_resident
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
+
+
+def _submit_own_card_use(what: str, person: Person, form: CardUseForm, request: Request) -> str:
+    """Make a donation or enter an application, and return the message to show."""
+    by, now, data = request.viewer, timezone.now(), form.cleaned_data
+    if what == "donate":
+        holder = get_own_card(person)
+        transfers.donate_to_pool(holder=holder, minutes=form.whole(), by=by, now=now, key=data["key"])
+        return _("捐进公益时间池了，谢谢您。")
+    applications.create_card_application(
+        person=person,
+        kind=what,
+        minutes=form.whole(),
+        to=get_relative_by_card(data["to"]) if "to" in data else None,
+        relation=data.get("relation", ""),
+        service=data.get("service", ""),
+        words=data.get("words", ""),
+        by=by,
+        now=now,
+        key=data["key"],
+    )
+    return _("记下了。社工看过以后办，结果在这一页看得到。")
+
+
+@declare_page_access(signed_in=True, post=True)
+@never_cache
+def use_own_card(request: Request, what: str) -> HttpResponse:
+    """Serve the form for one use of the viewer's own hours."""
+    viewer = request.viewer
+    person = get_signed_in_resident(viewer)
+    if what not in SELF_SERVICE_USES:
+        raise Http404
+    form = CardUseForm(what, request.POST or None, own=True)
+    if request.method == "POST" and form.is_valid():
+        with refusal_as_form_error(form):
+            messages.success(request, _submit_own_card_use(what, person, form, request))
+            return redirect("timebank:mine")
+    title, about, _fields = CARD_USES[what]
+    return render(
+        request,
+        "timebank/use.html",
+        {"form": form, "title": title, "about": about},
+        status=get_form_status_code(request),
+    )
+
+
+@declare_page_access(everybody=True)
+def redirect_from_card_code(request: Request, number: int) -> HttpResponse:
+    """Redirect a scanned card: a worker to that card, anybody else to their own or the public page."""
+    viewer = request.viewer
+    if viewer is not ANONYMOUS:
+        rows = Holder.objects.filter(viewer.build_scope_filter("hours.keep"), match_card_number(number)).select_related(
+            "person"
+        )
+        if (holder := rows.first()) is not None:
+            return redirect("timebank:account", holder.person.uuid)
+        if LostCard.objects.filter(
+            viewer.build_scope_filter("hours.keep", "holder__place_path"), number=number
+        ).exists():
+            return redirect(f"{reverse('timebank:find')}?q={number}")
+    # The same answer for every number, so that a found card reveals nothing.
+    return redirect("timebank:mine" if viewer.person else "timebank:bank")

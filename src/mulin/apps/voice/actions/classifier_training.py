@@ -1,0 +1,133 @@
+"""Nightly training of the category classifier on the workers' decisions.
+
+The classifier learns from the words of voices, so it is erased with them: the training data is read afresh
+each night, shredded words are never read again, and every version trained on words shredded since is
+emptied the same night. A version's quality figures stay.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Iterator
+from datetime import datetime
+
+from django.db.models import Exists, Max, OuterRef, QuerySet
+from django.utils.translation import gettext_lazy as _
+
+from mulin import canon
+from mulin.apps.voice.models import Decision, Learnt, Voice
+from mulin.apps.voice.queries import categories
+from mulin.core import jobs
+from mulin.core.db import shared_cache
+from mulin.core.jobs.work import JobRun
+from mulin.core.records.days import to_local_date
+from mulin.engines.text import Example, Model, Quality, train
+
+NAME = "voice.learn"
+MIN_TRAINING_EXAMPLES = 20  # decisions before anything but the words of the categories is used
+VERSIONS_KEPT = 5  # versions whose bytes are kept
+KIND = "detail"  # suggestions are made from what was said, before a title is written
+
+
+def iter_training_examples(codes: set[str]) -> Iterator[Example]:
+    """Yield each decided matter's current category, public title and the words of its first voice."""
+    decided = Decision.objects.order_by("matter", "-pk")
+    seen = set()
+    rows = decided.values_list(
+        "matter", "matter__category", "matter__title", "matter__thread__voice__words__text", "matter__description"
+    )
+    for matter, label, title, words, description in rows.iterator():
+        if matter not in seen and label in codes:
+            yield Example(label, title, words or description)
+        seen.add(matter)
+
+
+def list_versions_with_erased_words() -> QuerySet[Learnt]:
+    """Return the classifier versions trained on words that were shredded afterwards."""
+    shredded = Voice.objects.filter(
+        thread__matter__decisions__pk__lte=OuterRef("last_decision"),
+        words__shredded_at__gt=OuterRef("made_at"),
+    )
+    return Learnt.objects.filter(Exists(shredded), forgotten_at=None)
+
+
+def train_category_classifier(work: JobRun) -> None:
+    """Retrain the classifier after new decisions or erasures, and activate it unless an older version is pinned."""
+    now = work.now()
+    erased = list(list_versions_with_erased_words().values_list("version", flat=True))
+    newest = Learnt.objects.order_by("-version").defer("data").first()
+    last = Decision.objects.aggregate(last=Max("pk"))["last"] or 0
+    work.report_counters(examples=newest.examples if newest else 0, erased=len(erased))
+    if not erased and newest is not None and newest.last_decision == last:
+        return
+    taxonomy = categories.build_category_keywords(categories.list_categories_on(to_local_date(now)))
+    with work.held():
+        lesson = list(iter_training_examples(set(taxonomy)))
+        model = train(lesson, taxonomy) if len(lesson) >= MIN_TRAINING_EXAMPLES else None
+    with work.step():
+        held = Learnt.objects.filter(in_use=True).exclude(held_by="").exclude(version__in=erased).exists()
+        _erase_classifier_versions(Learnt.objects.filter(version__in=erased), now)
+        if model is not None:
+            _save_classifier_version(
+                model, number=(newest.version if newest else 0) + 1, last=last, now=now, use=not held
+            )
+        stale = Learnt.objects.filter(forgotten_at=None, in_use=False).order_by("-version")[VERSIONS_KEPT:]
+        _erase_classifier_versions(Learnt.objects.filter(pk__in=[row.pk for row in stale.defer("data")]), now)
+        work.report_counters(examples=len(lesson))
+    shared_cache.drop_cached_value(categories.IN_USE)
+
+
+def _erase_classifier_versions(rows: QuerySet[Learnt], now: datetime) -> None:
+    rows.update(data=b"", forgotten_at=now, in_use=False, held_by="")
+
+
+def _save_classifier_version(model: Model, *, number: int, last: int, now: datetime, use: bool) -> Learnt:
+    data = model.to_bytes()
+    if use:
+        Learnt.objects.filter(in_use=True).update(in_use=False)
+    return Learnt.objects.create(
+        version=number,
+        made_at=now,
+        examples=model.examples,
+        last_decision=last,
+        sha256=hashlib.sha256(data).hexdigest(),
+        data=data,
+        in_use=use,
+        **_build_quality_fields(model),
+    )
+
+
+def _to_thousandths(share: float) -> int:
+    return round(share * 1000)
+
+
+def _build_quality_fields(model: Model) -> dict[str, object]:
+    quality: Quality | None = model.qualities.get(KIND)
+    if quality is None:
+        return {}
+    table = {
+        f"{model.labels[truth]} {model.labels[said]}": count
+        for truth, row in enumerate(quality.table)
+        for said, count in enumerate(row)
+        if count
+    }
+    return {
+        "measured": quality.examples,
+        "right": _to_thousandths(quality.accuracy),
+        "right_of_three": _to_thousandths(quality.top3),
+        "sure": _to_thousandths(quality.filed),
+        "sure_right": _to_thousandths(quality.filed_right),
+        "margin": round(quality.margin * 1000) if quality.filed else None,
+        "table": canon.to_canonical_json(table),
+    }
+
+
+def parse_confusion_matrix(row: Learnt) -> dict[tuple[str, str], int]:
+    """Return a classifier version's counts by (true category, predicted category)."""
+    return {(pair.split()[0], pair.split()[1]): n for pair, n in json.loads(row.table).items()}
+
+
+def register_training_job() -> None:
+    tells = {"examples": _("学了几件事"), "erased": _("连同删掉的话一起删掉的版本")}
+    jobs.register(NAME, train_category_classifier, title=_("学社工定的类别"), tells=tells)

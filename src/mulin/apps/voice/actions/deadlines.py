@@ -1,0 +1,215 @@
+"""Deadlines of matters: computing, pausing and resuming them, and escalating overdue matters."""
+
+from __future__ import annotations
+
+from datetime import date, datetime, timedelta
+from functools import partial
+from typing import Any
+
+from django.db.models import Exists, OuterRef, QuerySet
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.actions.projection import save_commitment_dates
+from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter, matter_transaction
+from mulin.apps.voice.models import Commitment, Matter, ResponseClass
+from mulin.apps.voice.rules import deadlines
+from mulin.apps.voice.rules.commitments import NEAREST
+from mulin.apps.voice.rules.deadlines import TimeAllowance
+from mulin.apps.voice.rules.matter import LIVE, UNANSWERED, Phase
+from mulin.apps.voice.rules.pausing import PAUSE_REASONS
+from mulin.core.events import MatterLate, publish_event
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.groups.queries import get_community_committee, get_subdistrict_office
+from mulin.core.i18n.language import format_short_date
+from mulin.core.records.calendar import load_working_calendar
+from mulin.core.records.days import end_of_day, to_local_date
+from mulin.core.records.workdays import WorkingCalendar
+from mulin.core.records.writing import write_to_register
+from mulin.core.refusals import Refusal
+
+FARTHEST = timedelta(days=3 * 366)
+
+
+def clean_due_date(day: date, now: datetime) -> str:
+    """Return a due date in ISO form for an entry; refuse one in the past or more than three years ahead."""
+    today = to_local_date(now)
+    if day < today:
+        raise Refusal(
+            _("%(day)s已经过去了，请写今天（%(today)s）或以后的日子。")
+            % {"day": format_short_date(day, today), "today": format_short_date(today, today)}
+        )
+    if day > today + FARTHEST:
+        raise Refusal(
+            _("%(day)s太远了，是不是年份打错了？最远可以写到%(last)s。")
+            % {"day": format_short_date(day, today), "last": format_short_date(today + FARTHEST, today)}
+        )
+    return day.isoformat()
+
+
+def get_response_class_on(code: str, day: date) -> ResponseClass:
+    """Return the version of a response class that is in force on a day."""
+    rows = ResponseClass.objects.filter(code=code, starts_on__lte=day).exclude(ends_on__lt=day)
+    row = rows.order_by("-starts_on").first()
+    if row is None:
+        raise Refusal(_("请选一个办理时限。"))
+    return row
+
+
+def get_matter_response_class(transition: MatterTransaction) -> ResponseClass:
+    """Return the version of the response class under which a matter was opened."""
+    return ResponseClass.objects.get(code=transition.state.klass, starts_on=transition.state.klass_from)
+
+
+def _find_working_calendar(row: ResponseClass) -> WorkingCalendar | None:
+    return load_working_calendar() if row.working_days else None
+
+
+def compute_response_deadline(row: ResponseClass, start: datetime) -> datetime:
+    """Return when the time allowed by a response class runs out, counted from `start`."""
+    allowance = TimeAllowance(row.hours, row.days, row.working_days)
+    return deadlines.add_time_allowance(start, allowance, _find_working_calendar(row) or deadlines.WEEKDAYS)
+
+
+def compute_deadline_with_older_voice(transition: MatterTransaction, recorded_at: datetime) -> str:
+    """Return a matter's deadline in ISO form after an older voice joins it, or "" if the deadline is unaffected."""
+    state, due = transition.state, transition.state.own_due
+    if due is None or state.phase not in UNANSWERED or state.round > 1 or recorded_at >= state.clock_start:
+        return ""
+    row = get_matter_response_class(transition)
+    end = deadlines.shift_deadline_to_new_start(
+        due, was=compute_response_deadline(row, state.clock_start), now=compute_response_deadline(row, recorded_at)
+    )
+    return min(end, due).isoformat()
+
+
+def pause_matter_clock(*, number: str, reason: str, until: date, text: str, by: Viewer, now: datetime) -> Matter:
+    """Pause a matter's clock until a date, for a listed reason; the reason, date and actor are public."""
+    if reason not in PAUSE_REASONS:
+        raise Refusal(_("挂起只能用列出的理由。"))
+    with matter_transaction(number, "matter.open", by=by, now=now) as transition:
+        if by.groups & {transition.state.holder, *(one.owner for one in transition.state.open_promises)}:
+            raise Refusal(_("承办单位不能自己挂起，请社区的同事来办。"))
+        fact: dict[str, Any] = {"reason": reason, "until": clean_due_date(until, now), "text": text.strip()}
+        if transition.state.own_due is not None:
+            working = _find_working_calendar(get_matter_response_class(transition))
+            fact["due"] = deadlines.extend_deadline_for_pause(
+                transition.state.own_due, at=now, until=until, working=working
+            ).isoformat()
+            if transition.state.open_promises:
+                fact["days"] = {
+                    promise.id: deadlines.to_deadline_day(
+                        deadlines.extend_deadline_for_pause(
+                            end_of_day(promise.due), at=now, until=until, working=working
+                        )
+                    ).isoformat()
+                    for promise in transition.state.open_promises
+                }
+        transition.apply_entry("paused", fact)
+        save_commitment_dates(transition.matter, transition.state)
+        return transition.save_and_notify()
+
+
+def resume_matter_clock(*, number: str, by: Viewer, now: datetime) -> Matter:
+    """Resume the paused clock of a matter."""
+    with matter_transaction(number, "matter.open", by=by, now=now) as transition:
+        _apply_resume(transition, now)
+        return transition.save_and_notify()
+
+
+def _apply_resume(transition: MatterTransaction, now: datetime) -> None:
+    state = transition.state
+    fact: dict[str, Any] = {"due": ""}
+    if state.paused_at is not None and state.paused_until is not None and now < end_of_day(state.paused_until):
+        working = _find_working_calendar(get_matter_response_class(transition))
+        back = partial(deadlines.compute_resumed_deadline, paused_at=state.paused_at, at=now, working=working)
+        if state.unpaused_due is not None:
+            fact["due"] = back(state.unpaused_due).isoformat()
+        if any(promise.unpaused for promise in state.open_promises):
+            fact["due"], fact["days"] = (
+                "",
+                {
+                    promise.id: deadlines.to_deadline_day(back(end_of_day(promise.unpaused))).isoformat()
+                    for promise in state.open_promises
+                    if promise.unpaused
+                },
+            )
+    transition.apply_entry("resumed", fact)
+    save_commitment_dates(transition.matter, transition.state)
+
+
+def _list_overdue_matters(now: datetime) -> QuerySet[Matter, tuple[str, str, date, datetime | None, int]]:
+    late = Matter.objects.filter(phase__in=[*LIVE], due_at__lte=now, told__lt=len(deadlines.STEPS))
+    return late.order_by("pk").values_list("thread__number", "klass", "klass_from", "due_at", "told")
+
+
+def resume_expired_pauses(*, now: datetime) -> int:
+    """Resume every matter whose pause is over and return how many. Runs every minute; safe to repeat."""
+    ended = 0
+    over = Matter.objects.filter(paused_until__lt=to_local_date(now), phase__in=[*LIVE])
+    for number in over.order_by("pk").values_list("thread__number", flat=True):
+        with write_to_register(by=SYSTEM, now=now) as writer:
+            transition = lock_matter(writer, number)
+            if transition.state.paused_until is not None and end_of_day(transition.state.paused_until) <= now:
+                _apply_resume(transition, now)
+                transition.save_and_notify()
+                ended += 1
+    return ended
+
+
+def escalate_overdue_matters(*, now: datetime) -> int:
+    """Escalate each overdue matter whose next step is due, and return the number of steps taken.
+
+    A run takes one step per matter: after a night's downtime the steps follow one another and none is
+    skipped. Runs every minute; safe to repeat.
+    """
+    _record_missed_commitments(now)
+    late = _list_overdue_matters(now)
+    versions = {(row.code, row.starts_on): row for row in ResponseClass.objects.all()} if late else {}
+    steps = 0
+    for number, code, version, due, told in late:
+        if deadlines.is_escalation_due(due, told, _get_escalation_hours(versions[code, version]), now=now):
+            with write_to_register(by=SYSTEM, now=now) as writer:
+                steps += _escalate_one_step(lock_matter(writer, number), now)
+    return steps
+
+
+def _list_missed_commitment_matters(now: datetime, today: date) -> QuerySet[Matter, str]:
+    """Return the numbers of matters that are not overdue although one of their commitments is.
+
+    An earlier version kept one clock for all commitments.
+    """
+    owed = Commitment.objects.filter(
+        matter=OuterRef("pk"), round=OuterRef("round"), delivered_at=None, dropped_at=None, due_on__lt=today
+    )
+    rows = Matter.objects.filter(Exists(owed), phase=Phase.PROMISED, paused_until=None, due_at__gt=now)
+    return rows.order_by("pk").values_list("thread__number", flat=True)
+
+
+def _record_missed_commitments(now: datetime) -> None:
+    """Make the missed commitment the deadline of each matter that has one."""
+    for number in _list_missed_commitment_matters(now, to_local_date(now)):
+        with write_to_register(by=SYSTEM, now=now) as writer:
+            transition = lock_matter(writer, number)
+            transition.apply_entry("missed", {**NEAREST}, on_behalf_of="")
+            transition.save_and_notify()
+
+
+def _get_escalation_hours(row: ResponseClass) -> tuple[int, ...]:
+    return (row.tell_community, row.tell_office, row.tell_leaders)
+
+
+def _escalate_one_step(transition: MatterTransaction, now: datetime) -> int:
+    state, matter = transition.state, transition.matter
+    # Checked again under the lock: the caller chose the matter from an unlocked query.
+    if state.phase not in LIVE or not deadlines.is_escalation_due(
+        state.due, state.told, _get_escalation_hours(get_matter_response_class(transition)), now=now
+    ):
+        return 0
+    step = state.told + 1
+    to = get_community_committee(matter.place_path) if step == deadlines.COMMUNITY else get_subdistrict_office()
+    name = to.name + (deadlines.LEADERS_SUFFIX if step == deadlines.LEADERS else "")
+    fact = {"step": step, "to": str(to.uuid), "to_name": name, "due": state.due.isoformat() if state.due else ""}
+    transition.apply_entry("late_told", fact, on_behalf_of="")
+    transition.save_and_notify()
+    publish_event(MatterLate(matter.thread.number, step, str(to.uuid), now))
+    return 1

@@ -1,0 +1,122 @@
+"""The location of a voice's problem, as distinct from the speaker's home, and transfers between communities."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice import search
+from mulin.apps.voice.actions import notifying
+from mulin.apps.voice.actions.locking import get_represented_speaker, lock_voice, require_active_voice
+from mulin.apps.voice.actions.transition import forbid_speaker_addresses
+from mulin.apps.voice.models import Voice
+from mulin.apps.voice.queries.location import find_place_by_description
+from mulin.apps.voice.rules.text_cleaning import clean_limited_text
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.places.geometry import Point
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.queries import COMMUNITIES, format_full_address, get_community_path
+from mulin.core.records import search as search_index
+from mulin.core.records.writing import write_to_register
+from mulin.core.refusals import Refusal
+
+MAX_LOCATION_LENGTH = 200  # characters
+TRANSFER_FIELDS = ("place", "place_path", "address", "spot")
+
+
+@dataclass(frozen=True)
+class ProblemLocation:
+    """The location of a problem: the speaker's words, the known place that they name, and a map point.
+
+    `for_unit` means the speaker was told beforehand that the unit sent there reads it, with the photos.
+    """
+
+    words: str = ""
+    place: Place | None = None
+    point: Point | None = None
+    for_unit: bool = False
+
+    def columns(self) -> dict[str, Any]:
+        """Return the location as values for the fields of `Voice`."""
+        lon, lat = self.point or (None, None)
+        return {
+            "where": clean_limited_text(self.words, MAX_LOCATION_LENGTH),
+            "spot": self.place,
+            "lon_e7": lon,
+            "lat_e7": lat,
+            "for_unit": self.for_unit,
+        }
+
+
+NOWHERE = ProblemLocation()
+
+
+def parse_problem_location(text: str, *, home: Place, at_home: bool = False, door: str = "") -> ProblemLocation:
+    """Build a location from the text of a speaker who lives at `home`, or at an unknown `door`.
+
+    `at_home` means the problem is in the speaker's home, and the speaker agrees that the unit sees the door.
+    """
+    if at_home:
+        known = home if home.kind == Kind.DOOR else None
+        return ProblemLocation(" ".join(part for part in ("" if known else door, text) if part), known, for_unit=True)
+    known = find_place_by_description(get_community_path(home.path), text) if text else None
+    hers = known is not None and known.kind == Kind.DOOR and known == home  # nobody is told that she lives there
+    return ProblemLocation(text, None if hers else known, for_unit=True)
+
+
+def erase_voice_location(voice: Voice) -> None:
+    """Erase a voice's problem location and the speaker's address, as is done when its words are erased."""
+    for name, value in (NOWHERE.columns() | {"address": ""}).items():
+        setattr(voice, name, value)
+    voice.save(update_fields=[*NOWHERE.columns(), "address"])
+
+
+def set_voice_location(*, number: str, text: str, at_home: bool, by: Viewer, now: datetime) -> Voice:
+    """Record the problem location that a speaker gave when asked, for the unit; the voice's words stay unchanged."""
+    with write_to_register(by=by, now=now) as writer:
+        voice = lock_voice(number)
+        gate.require_permission(by, "voice.record", voice)
+        require_active_voice(voice)
+        home = voice.speaker.place if voice.speaker and voice.place.kind != Kind.DOOR else voice.place
+        where = parse_problem_location(text.strip(), home=home, at_home=at_home, door=voice.address)
+        if not where.words and where.place is None:
+            raise Refusal(_("请写明在哪里。"))
+        columns = {**where.columns(), "lat_e7": voice.lat_e7, "lon_e7": voice.lon_e7}
+        for name, value in columns.items():
+            setattr(voice, name, value)
+        voice.save(update_fields=[*columns])
+        writer.add_entry(voice.thread, "located", {}, on_behalf_of=get_represented_speaker(by, voice))
+        search_index.refresh_search_index(search.VOICE, [voice.pk])
+    return voice
+
+
+def transfer_voice_to_community(*, number: str, community: Place, text: str, by: Viewer, now: datetime) -> Voice:
+    """Transfer a waiting voice to another community and notify its speaker.
+
+    The speaker's address is kept as text, because the original door lies outside the new community.
+    """
+    with write_to_register(by=by, now=now) as writer:
+        voice = lock_voice(number)
+        gate.require_permission(by, "matter.open", voice)
+        home = get_community_path(voice.place_path)
+        if voice.state != Voice.State.WAITING:
+            raise Refusal(_("这条诉求已经处理过了：%(state)s。") % {"state": voice.staff_state})
+        if community.path == home or community.kind not in COMMUNITIES:
+            raise Refusal(_("请选另一个社区或村。"))
+        fact = {"from": home, "to": community.path, "to_name": community.name, "text": text.strip()}
+        forbid_speaker_addresses(fact, Voice.objects.filter(pk=voice.pk))
+        if voice.place.path != home:
+            voice.address = voice.address or format_full_address(voice.place)[:200]
+        if voice.spot is None or voice.spot.kind != Kind.DOOR or voice.spot != voice.place:  # not in her own home
+            voice.spot = find_place_by_description(community.path, voice.where) if voice.where else None
+        voice.place, voice.place_path = community, community.path
+        voice.save(update_fields=TRANSFER_FIELDS)
+        writer.update_thread(voice.thread, place_path=community.path)
+        line = writer.add_entry(voice.thread, "passed_on", fact)
+        search_index.refresh_search_index(search.VOICE, [voice.pk])
+        notifying.notify_voice_speaker(voice, line, writer)
+    return voice

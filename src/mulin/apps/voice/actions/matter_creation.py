@@ -1,0 +1,129 @@
+"""Creating a matter: validating its text, writing its first entry and row, and linking its voices."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice import search
+from mulin.apps.voice.actions import speaker_marks
+from mulin.apps.voice.actions.confidential import forbid_naming_confidential_callers
+from mulin.apps.voice.actions.deadlines import compute_response_deadline, get_response_class_on
+from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH
+from mulin.apps.voice.actions.transition import MatterTransaction, forbid_speaker_addresses, lock_matter
+from mulin.apps.voice.models import Matter, Voice, VoiceLink
+from mulin.apps.voice.queries import categories
+from mulin.apps.voice.rules.matter import Phase
+from mulin.apps.voice.rules.text_cleaning import clean_limited_text
+from mulin.core.gate import Viewer
+from mulin.core.groups.models import Group
+from mulin.core.places.queries import coarsen_to_building
+from mulin.core.records import search as search_index
+from mulin.core.records.days import to_local_date
+from mulin.core.records.writing import RegisterWriter
+from mulin.core.refusals import Refusal
+
+LONGEST_TITLE = 60
+
+
+@dataclass(frozen=True)
+class MatterText:
+    """A worker's input for a new matter: public title, description and location, category and response class."""
+
+    title: str
+    description: str
+    category: str
+    klass: str
+    where: str = ""
+
+
+def clean_matter_text(*, title: str, description: str, category: str, klass: str, where: str = "") -> MatterText:
+    """Validate and normalise the title, description, category and location of a new matter."""
+    title, description = " ".join(title.split()), description.strip()
+    if not title or not description:
+        raise Refusal(_("请写好标题和说明：这是公开给大家看的，不写名字、门牌和电话。"))
+    if len(title) > LONGEST_TITLE:
+        raise Refusal(_("标题最多 60 个字。"))
+    if category not in categories.get_current_category_names():
+        raise Refusal(_("请选一个类别。"))
+    return MatterText(title, description, category, klass, clean_limited_text(where, MAX_LOCATION_LENGTH))
+
+
+def create_voice_links(matter: Matter, voices: Sequence[Voice], *, by: Viewer, now: datetime, reason: str = "") -> None:
+    """Link voices to a matter in the tables; the caller writes the register entries."""
+    VoiceLink.objects.bulk_create(
+        VoiceLink(voice=voice, matter=matter, at=now, by=by.ref, reason=reason) for voice in voices
+    )
+    for voice in voices:
+        voice.state, voice.due_at = Voice.State.LINKED, None
+    Voice.objects.filter(pk__in=[voice.pk for voice in voices]).update(state=Voice.State.LINKED, due_at=None)
+
+
+def create_matter(
+    writer: RegisterWriter, voices: Sequence[Voice], text: MatterText, *, holder: Group, level: int = 0, **more: Any
+) -> MatterTransaction:
+    """Create a matter under the first voice's number and return its transition, not yet saved.
+
+    The clock starts when that voice was recorded.
+    """
+    first = voices[0]
+    version = get_response_class_on(text.klass, to_local_date(writer.now))
+    due = compute_response_deadline(version, first.recorded_at)
+    numbers = [row.thread.number for row in voices]
+    limits = more.pop("limits", {row.thread.number: end for row in voices if (end := row.hotline_limit)})
+    payload = {
+        "title": text.title,
+        "description": text.description,
+        "where": text.where,
+        "category": text.category,
+        "class": text.klass,
+        "class_from": version.starts_on.isoformat(),
+        "pause_days": version.pause_days,
+        "due": due.isoformat(),
+        "clock_start": first.recorded_at.isoformat(),
+        "holder": str(holder.uuid),
+        "level": level,
+        "voices": numbers,
+        **more,
+    }
+    if limits:
+        payload["limits"] = {number: end.isoformat() for number, end in limits.items()}
+    forbid_naming_confidential_callers([text.title, text.description, text.where], voices)
+    if same := speaker_marks.map_repeat_speakers(
+        [number for number in numbers if number not in more.get("follow", ())]
+    ):
+        payload["same"] = same
+    forbid_speaker_addresses(payload, Voice.objects.filter(pk__in=[row.pk for row in voices]))
+    opened = writer.add_entry(first.thread, "opened", payload)
+    ground = coarsen_to_building(first.spot or first.place)  # a matter is public, and this may be a speaker's own door
+    writer.update_thread(first.thread, place_path=ground.path)
+    matter = Matter.objects.create(
+        thread=first.thread,
+        title=text.title,
+        description=text.description,
+        category=text.category,
+        place=ground,
+        place_path=ground.path,
+        where=text.where,
+        opened_at=writer.now,
+        klass=text.klass,
+        klass_from=version.starts_on,
+        phase=Phase.OPEN,
+        level=level,
+        holder=holder,
+        clock_start=first.recorded_at,
+        due_at=due,
+    )
+    search_index.index_search_texts(search.MATTER, [search.build_matter_search_text(matter)])
+    create_voice_links(matter, voices, by=writer.by, now=writer.now, reason=more.get("reason", ""))
+    transition = lock_matter(writer, first.thread.number)
+    transition.saved_rounds, transition.saved_marks = (
+        (),
+        {},
+    )  # its first round stands in no table yet, nor who is one speaker
+    transition.new_entries.append(opened)
+    return transition

@@ -1,0 +1,104 @@
+"""Recording a voice that another program sent through Open311."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import datetime, timedelta
+
+from mulin.apps.voice.actions import intake
+from mulin.apps.voice.actions.intake import Speaker
+from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH, ProblemLocation
+from mulin.apps.voice.actions.receipts import Receipt
+from mulin.apps.voice.models import Channel, Posted, Voice, VoiceKind
+from mulin.apps.voice.queries import categories
+from mulin.apps.voice.queries.service_requests import get_open311_service
+from mulin.apps.voice.rules.open311_services import describe_service_attributes
+from mulin.core.access.models import ApiKey
+from mulin.core.gate import Viewer
+from mulin.core.places.geometry import Point
+from mulin.core.places.models import Place
+from mulin.core.places.queries import coarsen_to_building, get_community_path
+from mulin.core.records.writing import write_to_register
+
+DUPLICATE_WINDOW = timedelta(days=1)  # the same post of the same program within a day is the same voice
+
+
+@dataclass(frozen=True)
+class Open311Request:
+    """A validated service request received through Open311."""
+
+    service_code: str
+    words: str
+    place: Place
+    point: Point | None = None
+    address: str = ""
+    name: str = ""
+    phone: str = ""
+    email: str = ""
+    media_url: str = ""
+    answers: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    print: str = ""  # hash over everything that was sent
+
+    @property
+    def said(self) -> str:
+        """Return the request's text or, if it has none, the service name and the answers to its questions."""
+        if self.words.strip():
+            return self.words
+        lines = [
+            f"{ask}：{answer}"
+            for ask, answer in describe_service_attributes(get_open311_service(self.service_code), self.answers)
+        ]
+        return "\n".join([categories.get_category_name(self.service_code), *lines])
+
+
+def compute_request_fingerprint(fields: Mapping[str, Sequence[str]]) -> str:
+    """Return a hash of all submitted fields other than the API key."""
+    return hashlib.sha256(json.dumps(sorted((name, list(fields[name])) for name in fields)).encode()).hexdigest()
+
+
+def validate_open311_request(*, sent: Open311Request, now: datetime) -> None:
+    """Raise the refusal that recording an Open311 request would raise, without writing anything."""
+    intake.clean_words_and_time(sent.said, None, now)
+
+
+def record_open311_request(*, sent: Open311Request, key: ApiKey, now: datetime) -> tuple[Receipt, bool]:
+    """Record an Open311 request as a voice and return its receipt and whether the voice is new.
+
+    An identical request from the same client within a day (a retry) gets the first voice and its receipt
+    again. The register records the client with the voice.
+    """
+    by = Viewer(ref=key.ref, name=key.name)
+    source = hashlib.sha256(f"{key.uuid} {sent.print}".encode()).hexdigest()
+    # Identical posts older than the window are counted into the form token, so a later one is a new voice.
+    before = Voice.objects.filter(source_key=source, recorded_at__lte=now - DUPLICATE_WINDOW).count()
+    known = sent.place if sent.place.path != get_community_path(sent.place.path) else None
+    with write_to_register(by=by, now=now):
+        slip = intake.record_voice(
+            by=by,
+            now=now,
+            words=sent.said,
+            channel=Channel.OPEN311,
+            place=coarsen_to_building(sent.place),
+            where=ProblemLocation(sent.address[:MAX_LOCATION_LENGTH], known, sent.point, for_unit=True),
+            kind=VoiceKind.COMPLAINT,
+            speaker=Speaker(name=sent.name, phone=sent.phone),
+            source_key=source,
+            key=f"311:{source}:{before}",
+        )
+        _row, new = Posted.objects.get_or_create(
+            voice=slip.voice,
+            defaults={
+                "key": key,
+                "service_code": sent.service_code,
+                "address": sent.address[:400],
+                "lat_e7": sent.point[1] if sent.point else None,
+                "lon_e7": sent.point[0] if sent.point else None,
+                "email": sent.email[:254],
+                "media_url": sent.media_url[:1000],
+                "attributes": json.dumps(sent.answers, ensure_ascii=False) if sent.answers else "",
+            },
+        )
+    return slip, new

@@ -1,0 +1,43 @@
+"""The office's reminders to a matter's holder (催办) and its supervision (督办); neither changes holder or clock."""
+
+from __future__ import annotations
+
+from datetime import date, datetime
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.actions.deadlines import clean_due_date
+from mulin.apps.voice.actions.transition import matter_transaction
+from mulin.apps.voice.models import Matter
+from mulin.core.gate import Viewer
+from mulin.core.refusals import require
+
+STEER = "matter.steer"
+
+
+def _apply_supervision_entry(
+    verb: str, number: str, *, text: str, due: date | None, by: Viewer, now: datetime, key: str
+) -> Matter:
+    with matter_transaction(number, STEER, by=by, now=now, key=key) as transition:
+        if transition.is_replay:
+            return transition.matter
+        require(text.strip(), _("请写一句话，办的人和反映人都看得到。"))
+        holder = transition.matter.holder
+        fact = {"text": text.strip(), "to": str(holder.uuid), "to_name": holder.name}
+        transition.apply_entry(verb, fact | ({"due": clean_due_date(due, now)} if due else {}))
+        return transition.save_and_notify()
+
+
+def urge_matter_holder(*, number: str, text: str, due: date, by: Viewer, now: datetime, key: str = "") -> Matter:
+    """Publicly ask a matter's holder to respond by a date; the task stays until the holder records a step."""
+    return _apply_supervision_entry("urged", number, text=text, due=due, by=by, now=now, key=key)
+
+
+def supervise_matter(*, number: str, text: str, due: date, by: Viewer, now: datetime, key: str = "") -> Matter:
+    """Put a matter under the office's supervision until it is settled, or set the next review date."""
+    return _apply_supervision_entry("watched", number, text=text, due=due, by=by, now=now, key=key)
+
+
+def end_matter_supervision(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> Matter:
+    """End the supervision of an unsettled matter, with a reason."""
+    return _apply_supervision_entry("unwatched", number, text=text, due=None, by=by, now=now, key=key)

@@ -1,0 +1,51 @@
+"""A speaker's actions on their own voice, with a receipt, at the counter or on a paper form."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import datetime
+
+from django.db import models
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.voice.actions import evaluations, intake
+from mulin.core.gate import Viewer
+from mulin.core.refusals import Refusal
+
+
+class SpeakerAction(models.TextChoices):
+    """The actions that a speaker can take on their own voice."""
+
+    MORE = "more", gettext_lazy("补充几句")
+    CONFIRM = "confirm", gettext_lazy("看过了，没记错")
+    AGAIN = "again", gettext_lazy("又出问题了")
+    SHOW = "show", gettext_lazy("同意公开原话")
+    HIDE = "hide", gettext_lazy("不再公开原话")
+    WITHDRAW = "withdraw", gettext_lazy("收回")
+    FORGET = "forget", gettext_lazy("收回并删掉原话")
+
+
+WITH_WORDS = frozenset({SpeakerAction.MORE, SpeakerAction.AGAIN})
+
+
+def run_speaker_action(
+    *, number: str, what: str, text: str, by: Viewer, now: datetime, for_unit: bool = False, key: str = ""
+) -> None:
+    """Run one `SpeakerAction` action on a voice; `for_unit` means the speaker was told that the unit reads the text."""
+    if what in WITH_WORDS and not text.strip():
+        raise Refusal(_("要补充的话还没有写。"))
+    ways: dict[str, Callable[[], object]] = {
+        SpeakerAction.MORE: lambda: intake.add_voice_supplement(
+            number=number, words=text, for_unit=for_unit, by=by, now=now, key=key
+        ),
+        SpeakerAction.CONFIRM: lambda: intake.confirm_recorded_words(number=number, by=by, now=now),
+        SpeakerAction.AGAIN: lambda: evaluations.reopen_closed_matter(
+            voice=number, text=text, for_unit=for_unit, by=by, now=now, key=key
+        ),
+        SpeakerAction.SHOW: lambda: intake.set_words_public(number=number, public=True, by=by, now=now),
+        SpeakerAction.HIDE: lambda: intake.set_words_public(number=number, public=False, by=by, now=now),
+        SpeakerAction.WITHDRAW: lambda: intake.withdraw_voice(number=number, by=by, now=now),
+        SpeakerAction.FORGET: lambda: intake.withdraw_voice(number=number, by=by, now=now, forget=True),
+    }
+    ways[what]()

@@ -1,0 +1,157 @@
+"""Correcting who spoke or who evaluated, as when a namesake was picked or somebody else answered the phone."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from datetime import datetime
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.actions import speakers
+from mulin.apps.voice.actions.locking import lock_voice, require_active_voice
+from mulin.apps.voice.actions.transition import MatterTransaction
+from mulin.apps.voice.models import Evaluation, Voice
+from mulin.apps.voice.queries.conflicts_of_interest import is_viewer_in_responsible_unit
+from mulin.apps.voice.rules.attachment_roles import EVALUATION_RECORDING
+from mulin.apps.voice.rules.matter import JUDGING
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.notifications import actions as notifications
+from mulin.core.notifications.actions import Addressee
+from mulin.core.people import queries as people
+from mulin.core.people.models import Person, Purpose
+from mulin.core.places.models import Kind
+from mulin.core.places.queries import find_community_of_path, get_community_path
+from mulin.core.records import attachments
+from mulin.core.records.sealed_texts import erase_sealed_text
+from mulin.core.records.writing import RegisterWriter, write_to_register
+from mulin.core.refusals import Refusal
+
+How = Evaluation.How
+IN_PERSON_METHODS = (
+    How.PHONE,
+    How.COUNTER,
+    How.CARD,
+    How.MEETING,
+)  # of a person; a slip or a sheet lies in the speaker's hand
+STAFF_RECORDED_METHODS = (How.PHONE, How.COUNTER, How.PAPER)  # by a worker, for whoever said it
+
+
+def is_evaluation_removable(judged: Evaluation | None, voice: Voice, hows: Collection[str]) -> bool:
+    """Return whether an evaluation came through this voice by one of these methods and can still be removed."""
+    return judged is not None and judged.voice_id == voice.pk and judged.how in hows and judged.matter.phase in JUDGING
+
+
+def _find_removable_evaluation(
+    held: MatterTransaction | None, voice: Voice, hows: Collection[str]
+) -> Evaluation | None:
+    """Return the voice's evaluation of the current round while it can still be removed, or None."""
+    if held is None or held.state.phase not in JUDGING:
+        return None
+    rows = Evaluation.objects.filter(matter=held.matter, voice=voice, round=held.state.round, how__in=hows)
+    return rows.select_related("comment").first()
+
+
+def _forbid_unit_during_evaluation(by: Viewer, held: MatterTransaction | None) -> None:
+    if held is not None and held.state.phase in JUDGING and is_viewer_in_responsible_unit(by, held.matter, held.state):
+        raise Refusal(_("正在请大家评这件事：办事的单位不能改是谁说的，也不能去掉评议。"))
+
+
+def _delete_evaluation(judged: Evaluation, voice: Voice, writer: RegisterWriter) -> None:
+    """Delete an evaluation that was not the speaker's, with its comment and files; the speaker can be asked again.
+
+    Only its recorder or the sub-district office may do so, so that nobody else can remove a negative one.
+    """
+    # Otherwise any worker could make a negative evaluation disappear.
+    if writer.by.ref != judged.by and not writer.by.can("matter.steer", voice.place_path):
+        raise Refusal(_("这次评议不是您记的：请记的同事来改，或者请街道来改。"))
+    comment = judged.comment
+    judged.delete()
+    for row in voice.thread.attachments.filter(role=EVALUATION_RECORDING, at=judged.at).select_related("thread"):
+        attachments.delete_attachment(row, by=writer.by, now=writer.now)
+    if comment is not None and comment.shredded_at is None:
+        writer.add_entry(voice.thread, "redacted", {"sealed": [str(comment.uuid)]}, on_behalf_of="")
+        erase_sealed_text(comment, now=writer.now)
+
+
+def _move_to_new_speakers_home(voice: Voice, person: Person) -> None:
+    """Replace the wrong speaker's home, as a voice's place and problem location, with the right speaker's."""
+    if voice.speaker is None or voice.place_id != voice.speaker.place_id:
+        return
+    near = get_community_path(person.place_path) == get_community_path(voice.place_path)
+    home = person.place if near else find_community_of_path(voice.place_path) or voice.place
+    if voice.spot_id is not None and voice.spot_id == voice.place_id:
+        voice.spot = person.place if person.place.kind == Kind.DOOR else None
+    voice.place, voice.place_path = home, home.path
+
+
+def reassign_voice_speaker(
+    *, number: str, person: Person, by: Viewer, now: datetime, slip_astray: bool = False
+) -> Voice:
+    """Attribute a voice to another person than the recorded speaker.
+
+    The new speaker's card opens the voice, pending notifications are readdressed, and an evaluation that the
+    wrong person was asked for is removed. `slip_astray` invalidates the receipt, which somebody else holds.
+    """
+    with write_to_register(by=by, now=now) as writer:
+        held = speakers.lock_matter_of_voice(writer, number)
+        voice = lock_voice(number)
+        gate.require_permission(by, "voice.record", voice)
+        gate.require_permission(by, "read", person)
+        require_active_voice(voice)
+        _forbid_unit_during_evaluation(by, held)
+        if voice.confidential:
+            raise Refusal(_("来电人要求保密，这条诉求不能记到居民名下。"))
+        if voice.speaker_id == person.pk:
+            raise Refusal(_("这条诉求记的就是这一位。"))
+        was = str(voice.speaker.uuid) if voice.speaker else ""
+        _move_to_new_speakers_home(voice, person)
+        judged = _find_removable_evaluation(held, voice, IN_PERSON_METHODS)
+        voice.speaker, voice.speaker_group, voice.speaker_name, voice.confirmed_at = person, None, "", None
+        if voice.spoken_by_id == person.pk:
+            voice.spoken_by = None
+        if slip_astray:
+            voice.slip_mac, voice.slip_printed_at = "", None
+        writer.add_entry(
+            voice.thread,
+            "speaker_corrected",
+            {"was": was, "now": str(person.uuid), "slip_stopped": slip_astray},
+            on_behalf_of="",
+        )
+        if voice.words_public and not _may_publish_words(voice, number, now):
+            voice.words_public = False
+            writer.add_entry(voice.thread, "consent_withdrawn", {}, on_behalf_of="")
+        voice.save()
+        if judged is not None:
+            _delete_evaluation(judged, voice, writer)
+        speakers.refresh_matter_speakers([voice], writer, unjudged=[number] if judged else ())
+        notifications.readdress_pending_notifications(
+            Addressee(number, person, voice.place_path, phone=bool(voice.speaker_phone)), now=now
+        )
+    return voice
+
+
+def _may_publish_words(voice: Voice, number: str, now: datetime) -> bool:
+    """Return whether the speaker's words may stay public; under 14 that needs a guardian's consent."""
+    person = voice.speaker
+    child = person is not None and people.needs_guardian_consent(person, now=now)
+    return not child or (person is not None and people.has_consented(person, Purpose.WORDS, now=now, subject=number))
+
+
+def remove_misattributed_evaluation(*, number: str, by: Viewer, now: datetime) -> Voice:
+    """Remove an evaluation that was recorded as the speaker's but given by somebody else.
+
+    The speaker is asked again. Refused if there is no evaluation, the matter is settled, the evaluation came
+    with the speaker's receipt, or another worker recorded it.
+    """
+    with write_to_register(by=by, now=now) as writer:
+        held = speakers.lock_matter_of_voice(writer, number)
+        voice = lock_voice(number)
+        gate.require_permission(by, "voice.judge", voice)
+        _forbid_unit_during_evaluation(by, held)
+        judged = _find_removable_evaluation(held, voice, STAFF_RECORDED_METHODS)
+        if judged is None:
+            raise Refusal(_("没有能去掉的评议。已经了结的，本人可以说“又出问题了”。"))
+        _delete_evaluation(judged, voice, writer)
+        speakers.refresh_matter_speakers([voice], writer, unjudged=[number])
+    return voice

@@ -1,0 +1,98 @@
+"""Register entries that mark which of a matter's voices share a speaker and which were withdrawn."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Sequence
+
+from django.db.models import Prefetch, Q
+
+from mulin.apps.voice.models import Matter, Voice, VoiceLink
+from mulin.apps.voice.rules import matter as rules
+from mulin.apps.voice.rules import speakers
+from mulin.apps.voice.rules.matter import JUDGING, LIVE
+from mulin.apps.voice.rules.speakers import SpeakerIdentity, SpeakerMark
+from mulin.core.people.phone import extract_phone_digits, is_masked_phone
+from mulin.core.places.normalization import build_name_key
+from mulin.core.records.transaction import FoldedTransaction
+
+LINKS = Prefetch(
+    "links",
+    VoiceLink.objects.filter(~Q(same_as=None) | Q(judges=False), undone_at=None).select_related(
+        "voice__thread", "same_as__thread"
+    ),
+)
+CHANGING = frozenset({"opened", "linked", "unlinked", "unmerged", "delivered", "explained", "reopened"})
+_SPEAKERS = Voice.objects.values_list(
+    *("thread__number", "state", "speaker__uuid", "speaker__name_key", "speaker__phone", "speaker_group__uuid"),
+    *("speaker_name", "speaker_phone"),
+)
+
+
+def _load_speaker_identities(numbers: Iterable[str]) -> tuple[list[SpeakerIdentity], set[str]]:
+    """Return the identifying details of the voices' speakers, in the given order, and the withdrawn voices."""
+    rows = _SPEAKERS.filter(thread__number__in=[*numbers])
+    found, gone = {}, set()
+    for number, state, person, key, registered, unit, called, phone in rows:
+        name = key or build_name_key(called)
+        phones = {
+            extract_phone_digits(one): None for one in (phone, registered or "") if name or not is_masked_phone(one)
+        }
+        found[number] = SpeakerIdentity(number, str(person or ""), str(unit or ""), name, tuple(filter(None, phones)))
+        if state in Voice.GONE:
+            gone.add(number)
+    return [found[number] for number in numbers if number in found], gone
+
+
+def map_repeat_speakers(numbers: Sequence[str], *, before: Sequence[str] = ()) -> dict[str, str]:
+    """Map each voice of a repeat speaker to that speaker's first voice; `before` are those already linked."""
+    return (
+        speakers.map_repeats_to_first_voice(_load_speaker_identities([*before, *numbers])[0])
+        if len(numbers) + len(before) > 1
+        else {}
+    )
+
+
+def update_speaker_marks(
+    transition: FoldedTransaction[rules.MatterState], *, judge: Collection[str] = (), unjudged: Collection[str] = ()
+) -> bool:
+    """Write an entry if the speakers' current identities differ from the register's; return whether one was written.
+
+    An outcome already decided stays. The voices in `judge` only followed until now and may evaluate from here
+    on, like those whose speaker has since been registered. Those in `unjudged` were evaluated by somebody
+    other than their speakers.
+    """
+    state = transition.state
+    if state.phase not in LIVE | JUDGING:
+        return False
+    known, gone = _load_speaker_identities(state.heard)
+    judge = {*judge, *(one.voice for one in known if one.person and one.voice in state.following)}
+    facts = speakers.build_speaker_marks_payload(state, known, gone, judge)
+    if undone := sorted({*unjudged} & state.judged.keys()):
+        facts["unjudged"] = undone
+    if facts:
+        after = speakers.apply_speaker_marks(state, facts)
+        transition.apply_entry("speakers_marked", {**facts, "speakers": len(after.speakers)}, on_behalf_of="")
+    return bool(facts)
+
+
+def save_speaker_marks(matter: Matter, was: dict[str, SpeakerMark], now: dict[str, SpeakerMark]) -> None:
+    """Copy the changed speaker marks of a matter to its `VoiceLink` rows."""
+    changed = [voice for voice in was.keys() | now.keys() if was.get(voice) != now.get(voice)]
+    if not changed:
+        return
+    named = {*changed, *(now[voice].first for voice in changed if voice in now)}
+    keys = dict(Voice.objects.filter(thread__number__in=named).values_list("thread__number", "pk"))
+    for voice in changed:
+        first, judges = now.get(voice, SpeakerMark())
+        VoiceLink.objects.filter(matter=matter, voice=keys[voice]).update(same_as=keys.get(first), judges=judges)
+
+
+def find_speaker_mark_mismatches(matter: Matter, state: rules.MatterState) -> Iterator[str]:
+    """Yield a message if the stored speaker marks differ from the entries; `matter` must be read with `LINKS`."""
+    stored = {
+        link.voice.thread.number: SpeakerMark(link.same_as.thread.number if link.same_as else "", link.judges)
+        for link in matter.links.all()
+    }
+    said = {} if state.phase is rules.Phase.MERGED else speakers.compute_speaker_marks(state)
+    if stored != {voice: one for voice, one in said.items() if voice in state.voices}:
+        yield "哪几条民声是一个人说的，或者谁参加评议"

@@ -1,0 +1,64 @@
+"""Voices entered by mistake: voided after a wrong import, or replaced after a typing error."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import datetime
+
+from django.http import Http404
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice import search
+from mulin.apps.voice.actions.imported import is_closed_as_imported
+from mulin.apps.voice.actions.intake import close_waiting_voice
+from mulin.apps.voice.actions.locking import lock_voice
+from mulin.apps.voice.actions.receipts import Receipt
+from mulin.apps.voice.models import Voice
+from mulin.core import gate
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.records import search as search_index
+from mulin.core.records.writing import write_to_register
+from mulin.core.refusals import Refusal
+
+
+def void_mistaken_voice(*, number: str, by: Viewer, now: datetime) -> Voice:
+    """Mark a waiting voice as entered by mistake; it keeps its number and nobody is notified.
+
+    Refused once the voice is being handled, or its speaker has confirmed or supplemented it. A voice
+    imported as closed counts as waiting.
+    """
+    with write_to_register(by=by, now=now) as writer:
+        voice = lock_voice(number)
+        if by.ref != SYSTEM.ref:
+            gate.require_permission(by, "voice.record", voice)
+        if voice.state != Voice.State.WAITING and not is_closed_as_imported(voice):
+            said = _("%(number)s 已经处理过了（%(state)s），不能撤销。")
+            raise Refusal(said % {"number": number, "state": voice.get_state_display()})
+        if voice.confirmed_at or voice.corrections.exists():
+            raise Refusal(_("%(number)s 本人看过或者补充过，不能撤销。") % {"number": number})
+        voice.state, voice.due_at = Voice.State.MISTAKE, None
+        voice.save(update_fields=["state", "due_at"])
+        writer.add_entry(voice.thread, "entered_by_mistake", {})
+        writer.update_thread(voice.thread, state=Voice.State.MISTAKE, due=None)
+        search_index.remove_from_search_index(search.VOICE, [voice.pk])
+    return voice
+
+
+def replace_mistyped_voice(*, number: str, record: Callable[[], Receipt], by: Viewer, now: datetime) -> Receipt:
+    """Record a voice again with the `record` callback and withdraw the mistyped one.
+
+    Refused once its receipt is printed, its speaker has confirmed it, or it is being handled.
+    """
+    with write_to_register(by=by, now=now) as writer:
+        wrong = lock_voice(number)
+        if wrong.recorded_by != by.ref:
+            raise Http404
+        slip = record()
+        anew = slip.voice.thread.number
+        if wrong.thread.continues_in == anew:  # the same button pressed twice
+            return slip
+        if wrong.state != Voice.State.WAITING or wrong.slip_printed_at or wrong.confirmed_at:
+            raise Refusal(_("这条已经印了回执，或者有人在办，不能重打。请点开编号，在“更多操作”里代反映人补充。"))
+        close_waiting_voice(writer, wrong, Voice.State.WITHDRAWN, "withdrawn", {"anew": anew})
+        writer.update_thread(wrong.thread, continues_in=anew)
+    return slip

@@ -1,0 +1,161 @@
+"""Tasks that follow from the deadlines of voices and matters, for the community and the responsible unit."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from functools import partial
+from typing import Any
+
+from django.db.models import Case, DateTimeField, Exists, ExpressionWrapper, F, OuterRef, QuerySet, When
+from django.db.models.functions import TruncDate
+from django.db.models.lookups import GreaterThan
+from django.urls import reverse
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.voice.models import Commitment, Matter, Voice
+from mulin.apps.voice.queries import tickets, voices
+from mulin.apps.voice.rules.matter import LIVE, Phase
+from mulin.core.gate import Viewer
+from mulin.core.records import tasks
+from mulin.core.records.days import ZONE, to_local_date
+
+OPEN, STEER = "matter.open", "matter.steer"
+
+
+def _list_voices_to_accept(viewer: Viewer, _now: datetime) -> QuerySet[Voice]:
+    return voices.list_unhandled_voices(viewer).filter(viewer.build_scope_filter(OPEN))
+
+
+def _list_matters_in_phase(phase: Phase, verb: str, viewer: Viewer, _now: datetime) -> QuerySet[Matter]:
+    return Matter.objects.filter(viewer.build_scope_filter(verb), phase=phase)
+
+
+def _list_open_commitments() -> QuerySet[Commitment]:
+    return Commitment.objects.filter(delivered_at=None, dropped_at=None)
+
+
+def _list_overdue_matters(viewer: Viewer, now: datetime) -> QuerySet[Matter]:
+    """Return overdue matters, except those that already have a task for a due commitment or for assignment."""
+    promise_due = _list_open_commitments().filter(matter=OuterRef("pk"), due_on__lte=to_local_date(now))
+    rows = Matter.objects.filter(
+        viewer.build_scope_filter(OPEN), ~Exists(promise_due), phase__in=[*LIVE], due_at__lte=now
+    )
+    return rows.exclude(phase__in=[Phase.OPEN, Phase.RETURNED])
+
+
+def _list_unit_matters_in_phase(phase: Phase, viewer: Viewer, _now: datetime) -> QuerySet[Matter]:
+    """Return the matters that the viewer's units hold in a phase; none for staff, who have place tasks."""
+    if viewer.grants or not viewer.groups:
+        return Matter.objects.none()
+    return Matter.objects.filter(holder__uuid__in=viewer.groups, phase=phase)
+
+
+def _list_unit_commitments(viewer: Viewer, _now: datetime) -> QuerySet[Commitment]:
+    if viewer.grants or not viewer.groups:
+        return Commitment.objects.none()
+    return _list_open_commitments().filter(owner__uuid__in=viewer.groups, matter__phase__in=[*LIVE])
+
+
+def _build_due_date_expression() -> Case:
+    """Build an expression for a commitment's due date, or the hotline's deadline if that is earlier."""
+    hotline = TruncDate(
+        ExpressionWrapper(tasks.build_last_second_expression("matter__ticket_due_at"), DateTimeField()), tzinfo=ZONE
+    )
+    return Case(When(GreaterThan(F("due_on"), hotline), then=hotline), default="due_on")
+
+
+def _build_task_url(page: str, action: str, number: str) -> str:
+    return reverse(f"voice:{page}", args=[number], query={"do": action} if action else None)
+
+
+def register_deadline_tasks() -> None:
+    matter: dict[str, Any] = {
+        "day": tasks.build_last_second_expression("due_at"),
+        "hourly": True,
+        "text": "title",
+        "key": "thread__number",
+    }
+    of_unit = partial(_build_task_url, "unit_matter", "")
+    tasks.register(
+        tasks.TaskType(
+            name="voice.waiting",
+            title=_("受理新诉求"),
+            verb=OPEN,
+            rows=_list_voices_to_accept,
+            day=tasks.build_last_second_expression("due_at"),
+            hourly=True,
+            text="words__text",
+            key="thread__number",
+            url=partial(_build_task_url, "voice_desk", ""),
+            pile_url=lambda: reverse("voice:pile"),
+            covers=("voice.Voice.due_at",),
+            icon="inbox",
+            place=voices.PROBLEM_PLACE_PATH,
+            grid_first=True,
+        ),
+        tasks.TaskType(
+            "voice.assign",
+            _("派单"),
+            OPEN,
+            partial(_list_matters_in_phase, Phase.OPEN, OPEN),
+            url=partial(_build_task_url, "matter_desk", "ask"),
+            icon="send",
+            **matter,
+        ),
+        tasks.TaskType(
+            "voice.returned",
+            _("退单待转派"),
+            STEER,
+            partial(_list_matters_in_phase, Phase.RETURNED, STEER),
+            url=partial(_build_task_url, "matter_desk", "ask"),
+            icon="undo-2",
+            **matter,
+        ),
+        tasks.TaskType(
+            "voice.overdue",
+            _("跟进逾期事项"),
+            OPEN,
+            _list_overdue_matters,
+            url=partial(_build_task_url, "matter_desk", ""),
+            whom="holder__name",
+            covers=("voice.Matter.due_at", "voice.Matter.ticket_due_at"),
+            icon="hourglass",
+            **matter,
+        ),
+        tasks.TaskType(
+            name="voice.ticket_reply",
+            title=_("回复热线"),
+            verb=OPEN,
+            rows=lambda viewer, _now: tickets.list_unreplied_tickets(viewer),
+            day=tasks.build_last_second_expression("ticket_due_at"),
+            hourly=True,
+            text="ticket",
+            key="thread__number",
+            url=partial(_build_task_url, "voice_desk", "ticket_reply"),
+            pile_url=lambda: reverse("voice:tickets", query={"reply": "owed"}),
+            covers=("voice.Voice.ticket_due_at",),
+            icon="send",
+        ),
+        tasks.TaskType(
+            "voice.unit_accept", _("签收"), "", partial(_list_unit_matters_in_phase, Phase.ASKED), url=of_unit, **matter
+        ),
+        tasks.TaskType(
+            "voice.unit_promise",
+            _("承诺时限"),
+            "",
+            partial(_list_unit_matters_in_phase, Phase.ACCEPTED),
+            url=of_unit,
+            **matter,
+        ),
+        tasks.TaskType(
+            name="voice.unit_deliver",
+            title=_("办理并报办结"),
+            verb="",
+            rows=_list_unit_commitments,
+            day=_build_due_date_expression(),
+            text="what",
+            key="matter__thread__number",
+            url=of_unit,
+            place="matter__place_path",
+        ),
+    )

@@ -1,0 +1,224 @@
+"""Staff pages for calling speakers: to record their evaluations, and to ask a unit's questions."""
+
+from __future__ import annotations
+
+from django.contrib import messages
+from django.http import Http404, HttpResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.actions import evaluations as evaluations_actions
+from mulin.apps.voice.actions import matters as matter_actions
+from mulin.apps.voice.actions.evaluations import record_call_attempt
+from mulin.apps.voice.actions.photos import read_uploaded_photos
+from mulin.apps.voice.actions.speaker_corrections import STAFF_RECORDED_METHODS, is_evaluation_removable
+from mulin.apps.voice.desk import saved_phrases
+from mulin.apps.voice.forms import StaffEvaluationForm, WordsForm, build_words_form
+from mulin.apps.voice.forms.evaluations import CallAttemptForm
+from mulin.apps.voice.models import CallRequest, Evaluation, Matter, Voice
+from mulin.apps.voice.queries import history, voices
+from mulin.apps.voice.queries.call_list import find_recently_listed_voice, list_callable_now
+from mulin.apps.voice.queries.conflicts_of_interest import list_voices_for_follow_up, map_voices_to_people
+from mulin.apps.voice.queries.matters import ROWS, list_linked_voices
+from mulin.apps.voice.queries.timeline import build_thread_history
+from mulin.apps.voice.queries.voices import build_speaker_page
+from mulin.apps.voice.rules.matter import JUDGING
+from mulin.core import gate
+from mulin.core.access.actions import log_access
+from mulin.core.people import queries as people
+from mulin.core.people.models import Purpose
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
+from mulin.core.workbench import Action, ActionSubject, serve_action
+
+IN_TURN = "next"  # as `back`: she rings one after the other
+
+
+def _find_reason_not_to_call(voice: Voice) -> str:
+    """Return why a speaker's phone number is withheld, or "" if the speaker may be called."""
+    number = voice.thread.number
+    if voice.speaker and people.has_withdrawn_consent(
+        voice.speaker, Purpose.CONTACT, now=timezone.now(), subject=number
+    ):
+        return _("本人收回了用电话联系的同意，请上门，或者等本人来。")
+    if (spoke := map_voices_to_people([voice])[voice.pk]) and all(one.left_on for one in spoke):
+        return _("登记上这位已经不在这里住了，不用打。登记错了，请到居民页面改回来。")
+    return ""
+
+
+def _redirect_to_next_call(request: Request) -> HttpResponse:
+    """Redirect to the call list or, when calling in turn, to the next phone number.
+
+    A number is shown only to a POST, so the redirect preserves the request.
+    """
+    if request.POST.get("back") == IN_TURN:
+        for voice in list_callable_now(request.viewer, now=timezone.now())[:ROWS]:
+            if not _find_reason_not_to_call(voice):
+                return redirect("voice:phone", voice.thread.number, preserve_request=True)
+        messages.info(request, _("现在能打的都打过了。"))
+    return redirect("voice:calls")
+
+
+def _explain_stale_call_row(request: Request, number: str) -> HttpResponse:
+    """Explain why a voice has left the call list that the worker still sees; any other hidden voice is a 404."""
+    voice = find_recently_listed_voice(request.viewer, number, now=timezone.now()) if request.method == "POST" else None
+    if voice is None:
+        raise Http404
+    why = _find_reason_not_to_call(voice) or _("这一位已经不在名单上了，不用再问；这次没有保存。")
+    messages.warning(request, f"{number} {why}")
+    return _redirect_to_next_call(request)
+
+
+@declare_page_access(verb="voice.judge", post=True)
+def record_follow_up(request: Request, number: str) -> HttpResponse:
+    """Record a speaker's evaluation or a failed call; neither the unit nor the voice's recorder may evaluate."""
+    viewer = request.viewer
+    rows = Voice.objects.select_related("thread", "words", "place", "speaker__place")
+    voice = gate.filter_visible(rows, viewer, "read").filter(thread__number=number).first()
+    if voice is None:
+        return _explain_stale_call_row(request, number)
+    gate.require_permission(viewer, "voice.judge", voice)
+    now = timezone.now()
+    missed = "rung" in request.POST
+    rung = CallAttemptForm(request.POST if missed else None, prefix="rung")
+    if rung.is_valid():
+        with refusal_as_form_error(rung):
+            record_call_attempt(
+                voice=voice, declined=request.POST["rung"] == "declined", by=viewer, now=now, **rung.cleaned_data
+            )
+            said = _("本人不想评") if request.POST["rung"] == "declined" else _("没人接，或者以后再打")
+            messages.success(request, _("已保存：%(what)s") % {"what": f"{number} {said}"})
+            return _redirect_to_next_call(request)
+    form = StaffEvaluationForm() if missed else StaffEvaluationForm(request.POST or None, request.FILES or None)
+    if form.is_valid():
+        data = form.cleaned_data
+        with refusal_as_form_error(form, files="photos"):
+            evaluations_actions.record_evaluation(
+                voice=number,
+                heard=data["heard"] == "yes",
+                solved=data["solved"] == "yes",
+                satisfied=data["satisfied"],
+                comment=data["comment"],
+                photos=read_uploaded_photos(data),
+                for_unit=True,
+                how=data["how"],
+                by=viewer,
+                now=now,
+                key=data["key"],
+            )
+            messages.success(request, f"{number} " + _("回访已登记。"))
+            return _redirect_to_next_call(request)
+    return render(
+        request,
+        "voice/judge_desk.html",
+        _build_follow_up_context(request, voice, form, rung),
+        status=get_form_status_code(request),
+    )
+
+
+def _build_follow_up_context(
+    request: Request, voice: Voice, form: StaffEvaluationForm, rung: CallAttemptForm
+) -> dict[str, object]:
+    own = build_speaker_page(voice, now=timezone.now())
+    form.add_explained_help_text(own.matter)
+    matter = own.matter
+    lines = build_thread_history(matter.thread) if matter else []
+    since = max((line.seq for line in lines if line.verb == "reopened"), default=0)
+    work = [line for line in lines if line.seq > since and line.verb in {"promised", "delivered", "explained"}]
+    return {
+        "own": own,
+        "barred": matter is not None and not list_voices_for_follow_up(request.viewer, matter, [voice]),
+        "asks": matter is not None and matter.phase in JUDGING and not (own.judged or own.staff),
+        "work": history.sort_newest_first(history.build_entry_timeline(work)),
+        "rings": bool(voice.telephone),
+        "form": form,
+        "rung": rung,
+        "in_turn": request.POST.get("back") == IN_TURN,
+        "wrongly": is_evaluation_removable(own.judged, voice, STAFF_RECORDED_METHODS),
+    }
+
+
+@declare_page_access(verb="voice.judge", get=False, post=True)
+def show_speaker_phone(request: Request, number: str) -> HttpResponse:
+    """Show a speaker's phone number and log the access, with viewer and purpose, for the person concerned."""
+    viewer = request.viewer
+    rows = Voice.objects.select_related("thread", "place", "speaker")
+    voice = gate.filter_visible(rows, viewer, "read").filter(thread__number=number).first()
+    if voice is None:
+        return _explain_stale_call_row(request, number)
+    gate.require_permission(viewer, "voice.judge", voice)
+    if why := _find_reason_not_to_call(voice):
+        messages.warning(request, f"{number} {why}")
+        return _redirect_to_next_call(request)
+    subject = voice.speaker.uuid if voice.speaker else voice.uuid
+    with log_access(subjects=[subject], field="phone", purpose=number, by=viewer, now=timezone.now()):
+        digits = voice.telephone
+    wanted = request.POST.get("call", "")
+    if (
+        wanted.isascii()
+        and wanted.isdigit()
+        and (call := voices.list_open_call_requests(viewer).filter(pk=wanted).first())
+    ):
+        shown = {"voice": voice, "digits": digits, "call": call, "form": _build_call_action(request, call).form()}
+        response = render(request, "voice/phone.html", shown)
+    elif voices.find_keys_awaiting_evaluation([voice]):
+        form = StaffEvaluationForm(initial={"how": Evaluation.How.PHONE})
+        form.fields["solved"].widget.attrs["autofocus"] = request.POST.get("back") == IN_TURN
+        asked = _build_follow_up_context(request, voice, form, CallAttemptForm(prefix="rung"))
+        response = render(request, "voice/judge_desk.html", {**asked, "digits": digits})
+    else:
+        reads = viewer.can("voice.read", voice.place_path)
+        response = render(
+            request,
+            "voice/phone.html",
+            {"voice": voice, "digits": digits, "reads": reads, "back": _get_return_url(request, number)},
+        )
+    # The page shows a phone number.
+    response["Cache-Control"] = "no-store"
+    return response
+
+
+def _get_return_url(request: Request, number: str) -> str:
+    """Return the URL of the matter page from which the call (拨打) was started, or else of the voice page."""
+    matter = Matter.objects.filter(links__voice__thread__number=number, thread__number=request.POST.get("matter", ""))
+    if matter.exists():
+        return reverse("voice:matter_desk", args=[request.POST["matter"]])
+    return reverse("voice:voice_desk", args=[number])
+
+
+def _build_call_action(request: Request, call: CallRequest) -> Action:
+    def note(form: WordsForm) -> None:
+        matter_actions.record_call_outcome(
+            request=call, outcome=form.cleaned_data["text"], by=request.viewer, now=timezone.now()
+        )
+
+    action = Action(
+        _("登记联系结果"),
+        note,
+        build_words_form(_("联系的结果（不公开）"), _("办这件事的单位看得到。")),
+        success=_("已保存，单位能看到结果。"),
+        button=_("保存"),
+        intro="voice/call_request.html",
+    )
+    return saved_phrases.with_saved_replies(request, action)
+
+
+@declare_page_access(verb="voice.record", post=True)
+def complete_call_request(request: Request, pk: int) -> HttpResponse:
+    """Show and save the form for the outcome of calling a speaker at a unit's request."""
+    call = voices.list_open_call_requests(request.viewer).filter(pk=pk).first()
+    if call is None:
+        raise Http404
+    subject = ActionSubject(
+        title=_("回访"),
+        url=reverse("voice:calls"),
+        number=call.matter.thread.number,
+        facts="voice/call_speakers.html",
+        context=lambda: {
+            "call": call,
+            "speakers": [voice for voice in list_linked_voices(call.matter) if voice.state not in Voice.GONE],
+        },
+    )
+    return serve_action(request, subject, _build_call_action(request, call))

@@ -1,0 +1,87 @@
+"""Counter pages where a worker acts on a voice for its speaker (她来窗口); the register keeps both names."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from django.contrib import messages
+from django.http import Http404, HttpResponse
+from django.shortcuts import redirect
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.actions import paper_forms, speaker_actions, speakers
+from mulin.apps.voice.desk.voice_record import build_voice_record
+from mulin.apps.voice.forms import SpeakerActionForm
+from mulin.apps.voice.models import Sheet, Voice
+from mulin.apps.voice.paper import render_sheets_pdf
+from mulin.apps.voice.queries.conflicts_of_interest import list_voices_for_follow_up
+from mulin.apps.voice.queries.voices import build_speaker_page
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import refusal_as_message
+from mulin.core.workbench import Action, serve_action
+
+
+def _get_voice_or_404(viewer: Viewer, number: str) -> Voice:
+    rows = Voice.objects.select_related("thread", "words", "place", "speaker", "speaker_group")
+    voice = gate.get_visible_or_404(rows, viewer, "read", thread__number=number)
+    gate.require_permission(viewer, "voice.record", voice)
+    return voice
+
+
+@declare_page_access(verb="voice.record", post=True)
+def act_for_speaker(request: Request, number: str) -> HttpResponse:
+    """Show a voice with its status, and the form for acting on it at its speaker's request."""
+    viewer = request.viewer
+    voice = _get_voice_or_404(viewer, number)
+    now = timezone.now()
+
+    def act(form: SpeakerActionForm) -> str:
+        data = form.cleaned_data
+        speaker_actions.run_speaker_action(
+            number=number, what=data["what"], text=data["text"], for_unit=True, by=viewer, now=now, key=data["key"]
+        )
+        said = _("已按本人的意思保存：%(what)s") % {"what": speaker_actions.SpeakerAction(data["what"]).label}
+        messages.success(request, said, extra_tags=f"draft-hers-{number}")
+        return request.path
+
+    shown = build_speaker_page(voice, now=now)
+    follows_up = shown.may_judge and shown.matter and list_voices_for_follow_up(viewer, shown.matter, [voice])
+    record = build_voice_record(viewer, voice, now, own=shown, follows_up=follows_up, forms=Sheet.Form.choices[1:])
+    action = Action(
+        _("代反映人办理"),
+        act,
+        SpeakerActionForm,
+        note=_("照本人说的办，两边的名字都会留着。回访请换一位同事登记。"),
+        success="",
+        button=_("照本人说的保存"),
+        draft=f"hers-{number}",
+    )
+    return serve_action(request, replace(record, facts="voice/hers.html"), action)
+
+
+@declare_page_access(verb="voice.record", get=False, post=True)
+def confirm_speaker_contact(request: Request, number: str) -> HttpResponse:
+    """Record that a worker met or called a speaker, who may then evaluate the matter and not only follow it."""
+    viewer = request.viewer
+    _get_voice_or_404(viewer, number)
+    with refusal_as_message(request):
+        speakers.promote_follower_to_evaluator(number=number, by=viewer, now=timezone.now())
+        messages.success(request, _("已保存，办结以后也回访这位居民。"))
+    return redirect("voice:hers", number=number)
+
+
+@declare_page_access(verb="voice.record", get=False, post=True)
+def download_speaker_sheet(request: Request, number: str) -> HttpResponse:
+    """Return a PDF paper form, with the voice's number printed on it, for the speaker to take home."""
+    viewer = request.viewer
+    voice = _get_voice_or_404(viewer, number)
+    form = request.POST.get("which", "")
+    if form not in {Sheet.Form.JUDGE, Sheet.Form.OWN}:
+        raise Http404
+    made = paper_forms.create_paper_sheets(
+        form=form, place=voice.place, copies=1, voice=voice, by=viewer, now=timezone.now()
+    )
+    return render_sheets_pdf(request, made)

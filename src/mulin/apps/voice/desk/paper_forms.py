@@ -1,0 +1,223 @@
+"""Staff pages for paper forms: printing them, finding one by code or photo, typing it in; also the work order."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import date, datetime
+from typing import Any
+
+from django import forms as django_forms
+from django.contrib import messages
+from django.http import Http404, HttpResponse
+from django.shortcuts import redirect, render
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.actions import evaluations, paper_forms, speaker_actions
+from mulin.apps.voice.desk.intake import list_recordable_communities, save_intake_form
+from mulin.apps.voice.desk.speaker_lookup import Unclear
+from mulin.apps.voice.forms import (
+    EvaluationSheetForm,
+    PrintSheetsForm,
+    SheetCodeForm,
+    SpeakerActionSheetForm,
+    VoiceSheetForm,
+)
+from mulin.apps.voice.models import Evaluation, Sheet, Voice
+from mulin.apps.voice.paper import render_sheets_pdf, render_work_order_pdf
+from mulin.apps.voice.queries import paper_forms as queries
+from mulin.apps.voice.queries.matters import (
+    find_matter_by_number,
+    list_matter_commitments,
+)
+from mulin.apps.voice.queries.speaker_input import load_speaker_input
+from mulin.apps.voice.queries.voices import list_numbers_without_receipt
+from mulin.core import gate
+from mulin.core.forms.fields import TokenForm
+from mulin.core.gate import Viewer
+from mulin.core.places.queries import get_community_path
+from mulin.core.records import qr_reading
+from mulin.core.records.days import to_local_date
+from mulin.core.records.numbering import parse_register_number
+from mulin.core.refusals import Refusal
+from mulin.core.registry import Registry
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
+
+SHOWN = 20
+Reader = Callable[[Request, str], HttpResponse | None]
+_readers: Registry[str, Reader] = Registry()
+
+
+def register_sheet_reader(app: str, reader: Reader) -> None:
+    """Register a reader for the codes on another app's forms; it redirects to their page or returns None."""
+    _readers.add(app, reader)
+
+
+def _read_sheet_code(form: SheetCodeForm) -> str:
+    """Return a paper form's code, as typed or as read from the QR code in its photo.
+
+    Raises
+    ------
+    BadFile
+        The photo is none.
+    """
+    photo = form.cleaned_data["photo"]
+    if photo is None:
+        if not form.cleaned_data["code"].strip():
+            raise Refusal(_("请打上表上的编号，或者给表拍张照。"))
+        return str(form.cleaned_data["code"])
+    found = qr_reading.read_qr_codes(photo.read())
+    if not found:
+        raise Refusal(_("照片上没有读出二维码。请对正、靠近再拍一张，或者直接打上二维码下面的 8 个字。"))
+    return next((text for text in found if queries.parse_sheet_code(text)), found[0])
+
+
+@declare_page_access(verb="voice.record", post=True)
+def look_up_paper_form(request: Request) -> HttpResponse:
+    """Show the paper forms page, and redirect a submitted code or photo to the page for typing that form in."""
+    viewer = request.viewer
+    form = SheetCodeForm(request.POST or None, request.FILES or None)
+    if request.method == "POST" and form.is_valid():
+        with refusal_as_form_error(form, "photo" if form.cleaned_data["photo"] else "code"):
+            text = _read_sheet_code(form)
+            for reader in _readers.values():
+                if (elsewhere := reader(request, text)) is not None:
+                    return elsewhere
+            return redirect("voice:sheet", code=queries.get_sheet_by_code(text, viewer).code)
+    typed = queries.list_recently_typed_sheets(viewer)[:SHOWN]
+    context = {
+        "form": form,
+        "blank_form": PrintSheetsForm(communities=list_recordable_communities(viewer)),
+        "print_form": TokenForm(),
+        "runs": queries.count_printed_sheets(viewer),
+        "typed": typed,
+        "to_print": list_numbers_without_receipt(
+            Voice.objects.filter(thread__number__in=[row.number for row in typed])
+        ),
+    }
+    return render(request, "voice/sheets.html", context, status=get_form_status_code(request))
+
+
+@declare_page_access(verb="voice.record", get=False, post=True)
+def download_blank_sheets(request: Request) -> HttpResponse:
+    """Return a run of blank paper forms as a PDF, each with its own code."""
+    viewer = request.viewer
+    form = PrintSheetsForm(request.POST, communities=list_recordable_communities(viewer))
+    if not form.is_valid():
+        messages.error(request, _("请选一张表、一个社区，写清印几张（1 到 100）。"))
+        return redirect("voice:sheets")
+    data = form.cleaned_data
+    made = paper_forms.create_paper_sheets(
+        form=data["which"], place=data["community"], copies=data["copies"], by=viewer, now=timezone.now()
+    )
+    return render_sheets_pdf(request, made)
+
+
+def _record_voice_sheet(request: Request, sheet: Sheet, form: Any, viewer: Viewer, now: datetime) -> str:  # noqa: ARG001
+    voice = save_intake_form(form, viewer, None, now)
+    if voice is None:
+        # No text: the form already shows the error. Raising rolls back, so the sheet can be typed in again.
+        raise Refusal
+    return voice.thread.number
+
+
+def _record_evaluation_sheet(request: Request, sheet: Sheet, form: Any, viewer: Viewer, now: datetime) -> str:  # noqa: ARG001
+    data = form.cleaned_data
+    number = parse_register_number(data["number"])
+    evaluations.record_evaluation(
+        voice=number,
+        heard=data["heard"] == "yes",
+        solved=data["solved"] == "yes",
+        satisfied=data["satisfied"],
+        comment=data["comment"],
+        for_unit=sheet.for_unit,
+        how=Evaluation.How.PAPER,
+        # A form cannot have been filled in before it was printed.
+        filled_on=max(data["filled_on"] or date.min, to_local_date(sheet.printed_at)),
+        by=viewer,
+        now=now,
+    )
+    return number
+
+
+def _record_speaker_action_sheet(request: Request, sheet: Sheet, form: Any, viewer: Viewer, now: datetime) -> str:  # noqa: ARG001
+    data = form.cleaned_data
+    number = parse_register_number(data["number"])
+    speaker_actions.run_speaker_action(
+        number=number, what=data["what"], text=data["text"], for_unit=sheet.for_unit, by=viewer, now=now
+    )
+    return number
+
+
+_SHEET_HANDLERS: dict[str, Callable[[Request, Sheet, Any, Viewer, datetime], str]] = {
+    Sheet.Form.SAY: _record_voice_sheet,
+    Sheet.Form.JUDGE: _record_evaluation_sheet,
+    Sheet.Form.OWN: _record_speaker_action_sheet,
+}
+
+
+def _build_sheet_form(sheet: Sheet, viewer: Viewer, data: Any) -> django_forms.Form:
+    if sheet.form == Sheet.Form.SAY:
+        initial = {"community": get_community_path(sheet.place_path), "heard_on": to_local_date(timezone.now())}
+        return VoiceSheetForm(data, communities=list_recordable_communities(viewer), initial=initial)
+    kind = EvaluationSheetForm if sheet.form == Sheet.Form.JUDGE else SpeakerActionSheetForm
+    return kind(data, initial={"number": sheet.voice.thread.number if sheet.voice else ""})
+
+
+@declare_page_access(verb="voice.record", post=True)
+def enter_paper_form(request: Request, code: str) -> HttpResponse:
+    """Show and save the form for typing in one paper sheet, then ask for the next code."""
+    viewer = request.viewer
+    try:
+        row = queries.get_sheet_by_code(code, viewer)
+    except Refusal as no:
+        raise Http404 from no
+    form = _build_sheet_form(row, viewer, request.POST or None)
+    if request.method == "POST" and form.is_valid():
+        now = timezone.now()
+        try:
+            number = paper_forms.type_in_sheet(
+                code=row.code,
+                act=lambda found: _SHEET_HANDLERS[row.form](request, found, form, viewer, now),
+                by=viewer,
+                now=now,
+            )
+        except Unclear:
+            form.order_fields(["person"])
+        except Http404:
+            form.add_error("number", _("没有这条诉求，请核对编号。"))
+        except Refusal as no:
+            if str(no):
+                form.add_error(None, str(no))
+        else:
+            messages.success(
+                request, _("录好了：%(number)s") % {"number": number}, extra_tags=f"draft-sheet-{row.code}"
+            )
+            return redirect("voice:sheets")
+    context = {"sheet": row, "form": form}
+    return render(request, "voice/sheet.html", context, status=get_form_status_code(request))
+
+
+@declare_page_access(everybody=True)
+def redirect_scanned_sheet(request: Request, code: str) -> HttpResponse:
+    """Redirect a paper form's QR code: workers go to typing it in, everybody else to the online form."""
+    viewer = request.viewer
+    found = Sheet.objects.filter(code=queries.parse_sheet_code(code)).values_list("code", "form").first()
+    if found is None:
+        raise Http404
+    if viewer.can_somewhere("voice.record"):
+        return redirect("voice:sheet", code=found[0])
+    return redirect("voice:say" if found[1] == Sheet.Form.SAY else "voice:slip_door")
+
+
+@declare_page_access(everybody=True)
+def download_work_order(request: Request, number: str) -> HttpResponse:
+    """Return a matter's work order as a PDF for whoever goes on site; anybody else gets a 404."""
+    viewer = request.viewer
+    matter = find_matter_by_number(number)
+    if matter is None or not gate.has_permission(viewer, "work", matter):
+        raise Http404
+    told = load_speaker_input(matter, staff=viewer.can("voice.read", matter.place_path))
+    owed = [row for row in list_matter_commitments(matter) if not (row.delivered_at or row.dropped_at)]
+    return render_work_order_pdf(matter, told, owed, today=to_local_date(timezone.now()))

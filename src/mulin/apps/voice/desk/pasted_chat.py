@@ -1,0 +1,181 @@
+"""粘贴群聊: a worker pastes messages from a chat group and ticks those that are reports. The rest is not stored."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from datetime import datetime
+from typing import Any
+
+from django import forms
+from django.contrib import messages
+from django.http import HttpResponse
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.crypto import salted_hmac
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.voice.actions import intake, photos
+from mulin.apps.voice.actions.intake import Speaker
+from mulin.apps.voice.desk.intake import list_recordable_communities
+from mulin.apps.voice.forms.fields import PhotosField
+from mulin.apps.voice.models import Channel, Voice
+from mulin.core import gate
+from mulin.core.forms.fields import MomentField
+from mulin.core.gate import Viewer
+from mulin.core.i18n.language import to_local_time
+from mulin.core.parsing.chats import ChatMessage, parse_chat_messages
+from mulin.core.parsing.sign_up_lines import read_party
+from mulin.core.people import disambiguation
+from mulin.core.people.models import Person
+from mulin.core.people.pasted_lines import match_signups_to_residents
+from mulin.core.people.queries import build_namesake
+from mulin.core.places.models import Place
+from mulin.core.records.writing import write_to_register
+from mulin.core.refusals import require
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import Action, ActionSubject, serve_action
+from mulin.core.workbench.action_pages import render_action
+from mulin.core.workbench.pasting import PasteForm
+
+TITLE = gettext_lazy("粘贴群聊")
+
+
+@dataclass
+class ChatMessageRow:
+    """A pasted chat message with its form fields; `recorded_as` is its voice number from an earlier paste."""
+
+    message: ChatMessage
+    source_key: str
+    candidates: tuple[Person, ...]
+    fields: dict[str, forms.BoundField]
+    recorded_as: str = ""
+
+
+def _build_source_key(message: ChatMessage) -> str:
+    return (
+        "group:" + salted_hmac("chat message", f"{message.name}\n{message.words}", algorithm="sha256").hexdigest()[:32]
+    )
+
+
+class ChatForm(PasteForm):
+    """Pasted messages, each with a tick, its speaker and its time."""
+
+    community = forms.ModelChoiceField(
+        label=gettext_lazy("社区"), queryset=Place.objects.none(), to_field_name="path", empty_label=None
+    )
+    photos = PhotosField(
+        label=gettext_lazy("截图"),
+        help_text=gettext_lazy("附在这次登记的每一条上。请先裁掉别人的话。"),
+        required=False,
+        most=photos.MAX_PHOTOS,
+    )
+
+    def __init__(self, *args: Any, viewer: Viewer, now: datetime, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["community"].queryset = list_recordable_communities(viewer)  # type: ignore[attr-defined]
+        self.fields["text"].label = _("群里的消息")
+        self.fields["text"].help_text = _("在微信里多选、复制，整段贴进来。下一步勾出哪几条是诉求，其余的不保存。")
+        said = parse_chat_messages(self.pasted, to_local_time(now))
+        within = str((self.data or self.initial).get("community", "")).replace("\x00", "")
+        matches = (
+            match_signups_to_residents([read_party(message.name) for message in said], within, viewer) if said else []
+        )
+        keys = [_build_source_key(message) for message in said]
+        earlier = gate.filter_visible(Voice.objects.filter(source_key__in=keys), viewer, "read")
+        numbers = dict(earlier.order_by("pk").values_list("source_key", "thread__number"))
+        self.rows = [
+            ChatMessageRow(message, key, match.candidates, {}, numbers.get(key, ""))
+            for message, key, match in zip(said, keys, matches, strict=True)
+        ]
+        for at, row in enumerate(self.rows):
+            for name, field in self._build_fields(row, self.rows[at - 1] if at else None):
+                self.fields[f"{name}{at}"] = field
+                row.fields[name] = self[f"{name}{at}"]
+
+    @staticmethod
+    def _build_fields(row: ChatMessageRow, above: ChatMessageRow | None) -> Iterator[tuple[str, forms.Field]]:
+        message = row.message
+        yield "take", forms.BooleanField(label=_("登记为诉求"), required=False)
+        if above and above.message.name == message.name:
+            yield "join", forms.BooleanField(label=_("和上一条是一件事"), required=False)
+        yield "name", forms.CharField(label=_("群昵称"), initial=message.name, max_length=120, required=False)
+        yield "at", MomentField(label=_("时间"), initial=message.at, required=False)
+        if row.candidates:  # anybody can take any nickname, so no resident is preselected
+            people = [(str(one.uuid), disambiguation.describe_namesake(build_namesake(one))) for one in row.candidates]
+            yield (
+                "person",
+                forms.ChoiceField(label=_("对应的居民"), choices=[("", _("只记群昵称")), *people], required=False),
+            )
+
+    def list_reports(self) -> list[list[ChatMessageRow]]:
+        """Return the ticked messages in groups, each with the following messages that were joined to it."""
+        groups: list[list[ChatMessageRow]] = []
+        for row in self.rows:
+            if self.get_value(row, "join"):
+                groups[-1].append(row)
+            else:
+                groups.append([row])
+        return [rows for rows in groups if any(self.get_value(row, "take") for row in rows)]
+
+    def get_value(self, row: ChatMessageRow, name: str) -> Any:
+        """Return what was entered in one field of a message."""
+        return self.cleaned_data[row.fields[name].name] if name in row.fields else None
+
+
+def _record_reports(form: ChatForm, by: Viewer, now: datetime) -> list[str]:
+    """Record all ticked chat messages as voices, or none, and return their numbers."""
+    data, numbers, reports = form.cleaned_data, [], form.list_reports()
+    require(reports, _("还没有勾选。请勾出要登记的消息。"))
+    screenshots = photos.read_uploaded_photos(data)
+    with write_to_register(by=by, now=now):
+        for at, rows in enumerate(reports):
+            first = rows[0]
+            person = next((one for one in first.candidates if str(one.uuid) == form.get_value(first, "person")), None)
+            slip = intake.record_voice(
+                by=by,
+                now=now,
+                words="\n".join(row.message.words for row in rows),
+                channel=Channel.GROUP,
+                place=person.place if person else data["community"],
+                speaker=Speaker(person=person, name=form.get_value(first, "name")),
+                heard_at=form.get_value(first, "at"),
+                with_slip=False,
+                photos=screenshots,
+                source_key=first.source_key,
+                # One form records several voices, so each gets a form token of its own.
+                key=data["key"] and f"{data['key'][:60]}-{at}",
+            )
+            numbers.append(slip.voice.thread.number)
+    return numbers
+
+
+@declare_page_access(verb="voice.record", post=True)
+def paste_chat(request: Request) -> HttpResponse:
+    """Let a worker paste a group chat, tick messages and record them as voices, then return to the intake page."""
+    by, now = request.viewer, timezone.now()
+    subject = ActionSubject(title=_("登记诉求"), url=reverse("voice:intake"))
+
+    def build_form(*sent: Any, **more: Any) -> ChatForm:
+        return ChatForm(*sent, viewer=by, now=now, **more)
+
+    def run(form: ChatForm) -> HttpResponse | None:
+        data = form.cleaned_data
+        if form.is_previewed:
+            numbers = _("、").join(_record_reports(form, by, now))
+            messages.success(request, _("已登记，编号 %(number)s。") % {"number": numbers})
+            return None
+        preview = build_form(pasted=data["text"], initial={"community": data["community"].path})
+        return render_action(request, subject, replace(action, button=_("登记勾选的消息")), "", preview)
+
+    action = Action(
+        TITLE,
+        run,
+        build_form,
+        note=_("只保存勾选的消息，来源记为“微信群”。在诉求的页面上按“发到群里”，可以把编号回给群里。"),
+        success="",
+        button=_("登记勾选的消息") if request.POST.get("previewed") else _("下一步：核对"),
+        fields="voice/chat_fields.html",
+    )
+    return serve_action(request, subject, action)

@@ -1,0 +1,47 @@
+"""Form fields in which a worker who answers for a unit records who in the unit said so, and when."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, TypeVar
+
+from django import forms
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.models import Matter
+from mulin.apps.voice.rules.relayed_answers import UNIT_ROLES, RelayedAnswer
+from mulin.core.access.models import Login
+from mulin.core.forms.fields import MomentField
+from mulin.core.gate import Viewer
+from mulin.core.groups.models import GroupKind
+
+RELAYABLE_ACTIONS = frozenset({"accept", "decline", "promise", "plan"})
+AnyForm = TypeVar("AnyForm", bound=forms.BaseForm)
+
+
+def _list_unit_contact_choices(matter: Matter) -> list[tuple[str, Any]]:
+    """Return the holding unit's accounts and the generic roles as choices, cached on the matter instance."""
+    known = vars(matter)
+    if "speaking_for_it" not in known:
+        rows = Login.objects.filter(group=matter.holder, is_active=True).order_by("display_name", "pk")
+        staff = [(f"login:{uuid}", name) for uuid, name in rows.values_list("uuid", "display_name")[:20]]
+        known["speaking_for_it"] = [("", _("请选")), *staff, *UNIT_ROLES.items()]
+    return list(known["speaking_for_it"])
+
+
+def add_relay_fields(form: AnyForm, code: str, matter: Matter, viewer: Viewer) -> AnyForm:
+    """Add fields for who in the unit answered, and when, if a worker acts for another unit.
+
+    The committee counts as the worker's own unit. A form submitted without these fields is left unchanged.
+    """
+    own = str(matter.holder.uuid) in viewer.groups or matter.holder.kind == GroupKind.COMMITTEE
+    if code in RELAYABLE_ACTIONS and not own and (not form.is_bound or "told_by" in form.data):
+        form.fields["told_by"] = forms.ChoiceField(label=_("单位里谁说的"), choices=_list_unit_contact_choices(matter))
+        form.fields["told_at"] = MomentField(label=_("什么时候说的"), initial=timezone.localtime)
+    return form
+
+
+def read_relayed_answer(data: Mapping[str, Any]) -> RelayedAnswer | None:
+    """Return who in the unit answered, and when, from a form's cleaned data; None if not given."""
+    return RelayedAnswer(data["told_by"], data["told_at"]) if data.get("told_by") else None

@@ -1,0 +1,131 @@
+"""A worker's saved replies (常用语), offered in every answer form."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from hashlib import sha256
+from typing import Any
+
+from django import forms
+from django.contrib import messages
+from django.http import HttpResponse, QueryDict
+from django.shortcuts import redirect
+from django.urls import reverse
+from django.utils.text import Truncator
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.voice.forms.fields import AnyForm, WordsField
+from mulin.core.access.actions.saved_phrases import add_saved_phrase, delete_saved_phrase
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import refusal_as_message
+from mulin.core.workbench import Action, BulkAction, Column, Export, Link, Listing, serve_list
+
+
+class SavedReplyForm(forms.Form):
+    """A form for adding a saved reply."""
+
+    text = WordsField(
+        label=gettext_lazy("常用语"),
+        help_text=gettext_lazy("不要写居民的名字、门牌和电话。"),
+        widget=forms.Textarea(attrs={"rows": 2}),
+    )
+
+
+@dataclass(frozen=True)
+class SavedReplyRow:
+    """A saved reply as a row of the list."""
+
+    text: str
+
+    @property
+    def key(self) -> str:
+        """Return a short hash that identifies the reply in a URL without revealing its text."""
+        return sha256(self.text.encode()).hexdigest()[:16]
+
+
+def _read_saved_replies(request: Request) -> list[str]:
+    return str(getattr(request.user, "sentences", "")).splitlines()
+
+
+def add_saved_reply_fields(form: AnyForm, request: Request) -> AnyForm:
+    """Add a choice of the worker's saved replies above a form's `text` field, and a save checkbox below it."""
+    if not request.viewer.grants:
+        return form
+    names = list(form.fields)
+    at = names.index("text")
+    if kept := _read_saved_replies(request):
+        choices = [("", _("不用，自己写")), *((line, Truncator(line).chars(60)) for line in kept)]
+        widget = forms.Select({"data-sentence": _("放进去再改")}, choices)
+        form.fields["sentence"] = forms.CharField(
+            label=_("常用语"), required=False, max_length=max(map(len, kept)), widget=widget
+        )
+        form.use_required_attribute = False  # a chosen sentence is enough
+    form.fields["keep"] = forms.BooleanField(label=_("存为常用语"), required=False)
+    form.order_fields([*names[:at], "sentence", "text", "keep"])
+    return form
+
+
+def prepend_saved_reply(sent: QueryDict) -> QueryDict:
+    """Return the POST data with the chosen saved reply placed before the typed text."""
+    data = sent.copy()
+    if chosen := data.get("sentence"):
+        data["text"], data["sentence"] = f"{chosen}\n{data.get('text', '')}".strip(), ""
+    return data
+
+
+def with_saved_replies(request: Request, action: Action) -> Action:
+    """Return the action with the worker's saved replies offered for its `text` field, and able to save a new one."""
+
+    def build_form(data: QueryDict | None = None, files: Any = None) -> Any:
+        form: Any = action.form() if data is None else action.form(prepend_saved_reply(data), files)
+        return add_saved_reply_fields(form, request)
+
+    def run(form: forms.Form) -> object:
+        result = action.run(form)
+        if request.POST.get("keep") and request.viewer.grants:
+            with refusal_as_message(request, messages.WARNING):
+                add_saved_phrase(text=form.cleaned_data["text"], by=request.viewer)
+        return result
+
+    return replace(action, form=build_form, run=run)
+
+
+@declare_page_access(verb="voice.read", post=True)
+def manage_saved_replies(request: Request) -> HttpResponse:
+    """List the worker's saved replies, with actions to add and delete them."""
+    by = request.viewer
+
+    def drop_all(rows: list[SavedReplyRow]) -> None:
+        for row in rows:
+            delete_saved_phrase(text=row.text, by=by)
+
+    if "drop" in request.POST:
+        drop_all([SavedReplyRow(request.POST["drop"])])
+        messages.success(request, _("已删除。"))
+        return redirect("voice:sentences")
+    add = Action(
+        _("新增常用语"),
+        lambda form: add_saved_phrase(text=form.cleaned_data["text"], by=by),
+        SavedReplyForm,
+        button=_("保存"),
+        icon="plus",
+    )
+    drop = BulkAction(
+        _("删除"), lambda rows: Action(_("删除"), lambda _form: drop_all(rows), success=_("已删除。")), icon="trash-2"
+    )
+    listing = Listing(
+        title=_("常用语"),
+        subtitle=_("答复时可以直接选用，只有您自己看得到"),
+        parent=Link(_("诉求受理"), reverse("voice:pile")),
+        rows=[SavedReplyRow(line) for line in _read_saved_replies(request)],
+        columns=[Column(gettext_lazy("常用语"), "text")],
+        key="key",
+        bulk={"drop": drop},
+        actions={"add": add},
+        primary="add",
+        default_post="add",
+        export=Export(NOBODY),
+    )
+    return serve_list(request, listing)

@@ -1,0 +1,72 @@
+"""Staff pages for correcting who spoke or who evaluated (记错人了)."""
+
+from __future__ import annotations
+
+from django import forms
+from django.http import HttpResponse
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.voice.actions import speaker_corrections
+from mulin.apps.voice.models import Voice
+from mulin.apps.voice.queries.voices import build_speaker_page
+from mulin.core import gate
+from mulin.core.access.views.wrong_person import CorrectPersonForm, serve_wrong_person_page
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import Action, ActionSubject, serve_action
+
+
+class SpeakerForm(CorrectPersonForm):
+    """A form that names the real speaker and says whether somebody else holds the receipt."""
+
+    slip_astray = forms.BooleanField(label=gettext_lazy("回执在别人手里，作废"), required=False)
+
+
+@declare_page_access(verb="voice.record", post=True)
+def correct_voice_speaker(request: Request, number: str) -> HttpResponse:
+    """Show the form that attributes a voice to another speaker, with the consequences of doing so."""
+    viewer, now = request.viewer, timezone.now()
+    rows = Voice.objects.select_related("thread", "words", "place", "speaker__place", "speaker_group")
+    voice = gate.get_visible_or_404(rows, viewer, "read", thread__number=number)
+    gate.require_permission(viewer, "voice.record", voice)
+    judged = speaker_corrections.is_evaluation_removable(
+        build_speaker_page(voice, now=now).judged, voice, speaker_corrections.IN_PERSON_METHODS
+    )
+    name = getattr(voice.speaker_group, "name", voice.listed_name) or _("匿名")
+    return serve_wrong_person_page(
+        request,
+        ActionSubject(title=number, url=reverse("voice:voice_desk", args=[number])),
+        _("更正反映人"),
+        what=voice.words.text,
+        was=f"{name} · {voice.speaker.place.title}" if voice.speaker else name,
+        then=[
+            _("凭邻里卡，改由这一位看得到、评得了，原来那位看不到了。"),
+            _("回执照样有效；勾了作废，再给本人补一张。") if voice.slip_printed_at else _("还没有印回执。"),
+            _("尚未通知的进展，改为通知这一位。"),
+            _("已登记的回访问的是原来那位，不再计入，请重新回访这一位。") if judged else _("已结案的回访结果不变。"),
+        ],
+        move=lambda person, form: speaker_corrections.reassign_voice_speaker(
+            number=number, person=person, slip_astray=form.cleaned_data["slip_astray"], by=viewer, now=now
+        ),
+        form=SpeakerForm,
+    )
+
+
+@declare_page_access(verb="voice.judge", post=True)
+def confirm_evaluation_removal(request: Request, number: str) -> HttpResponse:
+    """Ask for confirmation, then remove an evaluation given by somebody other than the speaker."""
+    viewer = request.viewer
+    gate.require_permission(
+        viewer, "voice.judge", gate.get_visible_or_404(Voice.objects.all(), viewer, "read", thread__number=number)
+    )
+    action = Action(
+        _("删除回访"),
+        lambda _form: speaker_corrections.remove_misattributed_evaluation(number=number, by=viewer, now=timezone.now()),
+        note=_("这次回访和附的话都删掉，要重新问本人。不能撤回。"),
+        success=_("已删除，请再问本人。"),
+        button=_("不是本人说的，删除"),
+    )
+    subject = ActionSubject(title=_("回访"), number=number, url=reverse("voice:judge_desk", args=[number]))
+    return serve_action(request, subject, action)

@@ -1,0 +1,121 @@
+"""Identifying the speaker, and any person spoken for, from what a worker typed at the counter or from paper."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import NamedTuple
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.actions.intake import ANONYMOUS, Speaker
+from mulin.apps.voice.forms import IntakeForm
+from mulin.apps.voice.rules.door_numbers import find_door_numbers
+from mulin.core.access.person_lookup import (
+    find_people_by_card_or_initials,
+    find_people_by_typed_text,
+    find_scanned_or_typed_card,
+)
+from mulin.core.gate import Viewer
+from mulin.core.groups.queries import find_unit_by_name
+from mulin.core.people import disambiguation
+from mulin.core.people.actions.registration import find_or_add_person
+from mulin.core.people.models import Person
+from mulin.core.people.queries import build_namesake, list_visible_namesakes
+from mulin.core.places.models import Place
+from mulin.core.refusals import Refusal
+
+
+class Unclear(Exception):  # noqa: N818 - not a fault: a question back
+    """The name and door do not identify the speaker; the form asks the worker to pick one."""
+
+
+class _NameLookup(NamedTuple):
+    """A name field of the intake form, with the hidden field that asks which person is meant."""
+
+    form: IntakeForm
+    field: str
+    question: str
+    home: Place
+
+    @property
+    def name(self) -> str:
+        """Return the name as typed."""
+        return str(self.form.cleaned_data[self.field]).strip()
+
+    @property
+    def answer(self) -> str:
+        """Return the worker's choice among the candidates, or "" if none was made."""
+        return str(self.form.cleaned_data[self.question])
+
+    @property
+    def none_of_them(self) -> str:
+        """Return the choice value that means another person of the same name."""
+        return disambiguation.build_none_of_them_answer(self.name, self.form.cleaned_data["door"])
+
+
+def identify_speaker(form: IntakeForm, place: Place, viewer: Viewer, now: datetime) -> Speaker:
+    """Return the speaker for a typed name: a unit, the chosen person, the resident at that door, or a new one.
+
+    Who speaks for somebody else is kept beside her whose words they are.
+
+    Raises
+    ------
+    Unclear
+        Several may be meant, which the form then asks.
+    """
+    name, phone = form.cleaned_data["name"].strip(), form.cleaned_data["phone"]
+    if not name:
+        return Speaker(phone=phone) if phone else ANONYMOUS
+    unit = find_unit_by_name(name, place)
+    if unit is not None:
+        return Speaker(group=unit, phone=phone)
+    here = _resolve_or_add_person(_NameLookup(form, "name", "person", place), viewer, now, phone)
+    if not form.cleaned_data.get("for_whom"):
+        return Speaker(person=here, phone=phone)
+    hers = _resolve_or_add_person(_NameLookup(form, "for_whom", "for_person", place), viewer, now)
+    return Speaker(person=hers, phone=phone, through=None if hers == here else here)
+
+
+def _resolve_or_add_person(asked: _NameLookup, viewer: Viewer, now: datetime, phone: str = "") -> Person:
+    new = disambiguation.is_none_of_them_answer(asked.answer, asked.name, asked.form.cleaned_data["door"])
+    person = None if new else _find_known_person(asked, viewer)
+    if person is None:
+        found = find_or_add_person(name=asked.name, place=asked.home, phone=phone, by=viewer, now=now, another=new)
+        person = found.person
+        if person is None:
+            disambiguation.add_person_choice_field(
+                asked.form, asked.question, found.candidates, other=asked.none_of_them
+            )
+            raise Unclear
+    return person
+
+
+def _find_by_name_and_door(asked: _NameLookup, viewer: Viewer) -> tuple[list[Person], bool] | None:
+    """Return the resident for a name and door typed in one field, as lists print them; None for a plain name."""
+    if find_scanned_or_typed_card(asked.name) or not any(find_door_numbers(asked.name)):
+        return None
+    found, sure = find_people_by_typed_text(asked.name, viewer)
+    if not sure or len(found) != 1:
+        raise Refusal(_("“%(typed)s”对不上登记。请在这里只写姓名，门牌写在“门牌”里。") % {"typed": asked.name})
+    return found, True
+
+
+def _find_known_person(asked: _NameLookup, viewer: Viewer) -> Person | None:
+    """Return the person whose card number or initials were typed, or who was picked; None for a full name."""
+    try:
+        found, sure = _find_by_name_and_door(asked, viewer) or find_people_by_card_or_initials(
+            asked.name, viewer, home=asked.home
+        )
+    except Refusal as no:
+        asked.form.add_error(asked.field, str(no))
+        raise Unclear from no
+    if sure:
+        return found[0]
+    like = [build_namesake(one) for one in found]
+    if asked.answer:
+        like = like or list_visible_namesakes(asked.name, asked.form.cleaned_data["community"].path, viewer=viewer)
+    person = disambiguation.find_chosen_person(asked.answer, like)
+    if person is None and found:
+        disambiguation.add_person_choice_field(asked.form, asked.question, like, other=asked.none_of_them)
+        raise Unclear
+    return person

@@ -1,0 +1,72 @@
+"""Forms for bulk actions on ticked voices or matters."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from django import forms
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.voice.forms.fields import UnitField
+from mulin.apps.voice.forms.matter_handling import AssignUnitForm, PublicReasonForm
+from mulin.apps.voice.models import Matter
+from mulin.core.forms.fields import TokenForm, refusal_as_validation_error
+from mulin.core.groups.queries import list_units_for_place
+from mulin.core.records.numbering import parse_register_number
+
+
+class BulkLinkForm(TokenForm):
+    """A form that names the matter to which the ticked voices are linked."""
+
+    number = forms.CharField(label=_("归入哪个事项（编号）"), max_length=40)
+    reason = forms.CharField(label=_("原因（公开）"), max_length=200, initial=_("说的是同一件事"))
+
+    def clean_number(self) -> str:
+        """Return the normalised number, rejecting one that no matter has."""
+        with refusal_as_validation_error("number"):
+            number = parse_register_number(self.cleaned_data["number"])
+        if not Matter.objects.filter(thread__number=number).exists():
+            raise forms.ValidationError(_("没有这个事项，请核对编号。"), code="unknown")
+        return number
+
+
+class BulkMergeForm(TokenForm):
+    """A form for choosing the matter that absorbs the others; the one due first is preselected, to avoid delay."""
+
+    into = forms.ChoiceField(label=_("保留哪一件"), widget=forms.RadioSelect)
+    reason = PublicReasonForm.base_fields["reason"]
+
+    def __init__(self, *args: Any, rows: Sequence[Matter]) -> None:
+        first = min((row for row in rows if row.due_at), key=lambda row: row.due_at or row.opened_at, default=rows[0])
+        super().__init__(*args)
+        self.initial["into"] = first.thread.number
+        self.alone = len(rows) == 1
+        self.fields["into"].choices = [(row.thread.number, f"{row.thread.number} · {row.title}") for row in rows]  # type: ignore[attr-defined]
+
+    def clean(self) -> dict[str, Any] | None:
+        """Reject a merge of fewer than two matters."""
+        if self.alone:
+            raise forms.ValidationError(_("合并至少要勾选两件。"), code="alone")
+        return super().clean()
+
+
+class BulkAssignForm(TokenForm):
+    """A form for choosing a unit that can be assigned at the place of every ticked matter."""
+
+    unit = UnitField(empty=_("请选一家"))
+    message = AssignUnitForm.base_fields["message"]
+
+    def __init__(self, *args: Any, rows: Sequence[Matter]) -> None:
+        super().__init__(*args)
+        paths = [row.place_path for row in rows]
+        units = [
+            unit
+            for unit in list_units_for_place(paths[0])
+            if all(_paths_overlap(unit.place_path, path) for path in paths)
+        ]
+        self.fields["unit"].offer(units)  # type: ignore[attr-defined]
+
+
+def _paths_overlap(one: str, other: str) -> bool:
+    return one.startswith(other) or other.startswith(one)

@@ -1,0 +1,69 @@
+"""The forms in which speakers evaluate a matter's result (请您评一评)."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django import forms
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.voice.forms.fields import TELL_SPEAKER_FIRST, UNIT_READS, WordsField, build_resident_photos_field
+from mulin.apps.voice.models import Evaluation, Matter
+from mulin.apps.voice.rules.matter import Phase
+from mulin.core.forms.fields import MomentField, TokenForm
+from mulin.core.forms.recording_field import RecordingField
+
+SATISFACTION_CHOICES = [(5, _("很满意")), (4, _("满意")), (3, _("一般")), (2, _("不满意")), (1, _("很不满意"))]
+
+
+class EvaluationForm(TokenForm):
+    """A speaker's evaluation (请您评一评): solved, heard, satisfaction, and an optional comment."""
+
+    solved = forms.ChoiceField(
+        label=_("这件事解决了吗？"), choices=[("yes", _("解决了")), ("no", _("没有解决"))], widget=forms.RadioSelect
+    )
+    heard = forms.ChoiceField(
+        label=_("有人认真听您说吗？"), choices=[("yes", _("有")), ("no", _("没有"))], widget=forms.RadioSelect
+    )
+    satisfied = forms.TypedChoiceField(
+        label=_("您满意吗？"),
+        coerce=int,
+        choices=SATISFACTION_CHOICES,
+        widget=forms.RadioSelect,
+    )
+    comment = WordsField(
+        label=_("没有解决的话，为什么？还想说什么？"),
+        required=False,
+        widget=forms.Textarea(attrs={"rows": 3}),
+        help_text=UNIT_READS,
+    )
+    recording = RecordingField()
+    photos = build_resident_photos_field()
+
+    def add_explained_help_text(self, matter: Matter | None) -> None:
+        """Explain what the two answers mean when the unit has said that the matter cannot be done."""
+        if matter is not None and matter.phase == Phase.EXPLAINED:
+            self.fields["solved"].help_text = _(
+                "单位说办不了。接受这个说明，选“解决了”，台账上仍然记作没有解决；不接受，选“没有解决”。"
+            )
+
+
+class StaffEvaluationForm(EvaluationForm):
+    """The form in which a worker records an evaluation given by phone or at the counter."""
+
+    how = forms.ChoiceField(
+        label=_("回访方式"),
+        choices=[(Evaluation.How.PHONE, _("电话回访")), (Evaluation.How.COUNTER, _("窗口当面"))],
+        widget=forms.RadioSelect,
+    )
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["comment"].help_text = TELL_SPEAKER_FIRST
+        del self.fields["recording"]
+
+
+class CallAttemptForm(TokenForm):
+    """A form for a call that produced no evaluation; the submit button gives the reason."""
+
+    again_at = MomentField(label=_("约好什么时候再打"), required=False)

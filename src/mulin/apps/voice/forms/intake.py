@@ -1,0 +1,198 @@
+"""Forms for a new voice, filled in by the speaker or by a worker on the speaker's behalf."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any, Self
+
+from django import forms
+from django.utils.translation import gettext_lazy as _
+from django.utils.translation import pgettext_lazy
+
+from mulin.apps.voice.forms.fields import (
+    UNIT_READS,
+    LocationField,
+    NameField,
+    WordsField,
+    build_resident_photos_field,
+    format_identical_voices_label,
+)
+from mulin.apps.voice.models import Channel, VoiceKind
+from mulin.core.forms.fields import DayField, PhoneField, TokenForm
+from mulin.core.forms.recording_field import RecordingField, TextareaBesideRecording, make_text_optional_if_recorded
+from mulin.core.people.disambiguation import LONGEST_ANSWER
+from mulin.core.places.fields import DoorField
+from mulin.core.places.models import Place
+
+# how it reaches a worker who takes it down; what is left writes its own way down
+STAFF_RECORDED_CHANNELS = (
+    Channel.COUNTER,
+    Channel.PHONE,
+    Channel.VISIT,
+    Channel.TALK,
+    Channel.BOX,
+    Channel.PAPER,
+    Channel.GROUP,
+)
+
+
+def validate_door_if_at_home(form: forms.Form, data: dict[str, Any]) -> dict[str, Any]:
+    """Add a form error if the problem is in the speaker's home but no door number is given."""
+    if "door" in form.fields and data.get("at_home") and not data.get("door", "").strip():
+        form.add_error("door", _("要上门的人得知道是哪一家：请写门牌，像 3-201。"))
+    return data
+
+
+class ResidentVoiceForm(TokenForm):
+    """The form in which a resident submits a voice; a `known` resident is not asked for name and address."""
+
+    community = forms.ModelChoiceField(
+        label=_("您住在哪个社区"), queryset=Place.objects.none(), empty_label=_("请选一个")
+    )
+    recording = RecordingField()
+    words = WordsField(
+        label=_("您想说的话"),
+        widget=TextareaBesideRecording(attrs={"rows": 6}),
+        help_text=_("怎么说都行。原话只有社区工作人员看，您同意才会公开。"),
+    )
+    where = LocationField()
+    at_home = forms.BooleanField(label=_("就在我家里：要上门的人可以看到我的门牌"), required=False)
+    door = DoorField(
+        label=_("您家的门牌"),
+        required=False,
+        dictated=True,
+        help_text=_("像 3-201 这样写：3 幢 201 室。不公开；上面没有勾，办事的单位也看不到。"),
+    )
+    photos = build_resident_photos_field()
+    name = NameField(label=_("怎么称呼您"), required=False, max_length=120)
+    phone = PhoneField(help_text=_("只用来回您的话，办事的单位看不到。"), autocomplete="tel")
+    kind = forms.ChoiceField(
+        label=_("这是"), choices=VoiceKind.choices, initial=VoiceKind.COMPLAINT, widget=forms.RadioSelect
+    )
+    words_public = forms.BooleanField(label=_("我同意把原话公开给大家看"), required=False)
+
+    def __init__(self, *args: Any, communities: Any, known: bool = False, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        make_text_optional_if_recorded(self, "words")
+        if known:
+            for name in ("community", "door", "name", "phone"):
+                del self.fields[name]
+        else:
+            self.fields["community"].queryset = communities  # type: ignore[attr-defined]
+
+    def clean(self) -> dict[str, Any]:
+        """Require a door number if the problem is in the speaker's home."""
+        return validate_door_if_at_home(self, super().clean() or {})
+
+
+class ReceiptForm(forms.Form):
+    """A form for the number and secret printed on a receipt."""
+
+    number = forms.CharField(label=_("编号"), max_length=40, help_text=_("回执最上面那一行，像 GH-2026-000123-7"))
+    secret = forms.CharField(
+        label=pgettext_lazy("slip", "密码"),
+        max_length=20,
+        help_text=_("折起来的那一半上的 8 个字，大小写都行"),
+        widget=forms.TextInput(attrs={"autocomplete": "off", "autocapitalize": "characters"}),
+    )
+
+
+class WordsForm(TokenForm):
+    """A form with one text box, for a supplement, reply or note."""
+
+    text = WordsField(label=_("写在这里"), widget=forms.Textarea(attrs={"rows": 3}))
+
+    def set_text_label(self, label: str, readers: str = "") -> Self:
+        """Set the text box's label and the help text that says who reads it; return the form."""
+        self.fields["text"].label = label
+        self.fields["text"].help_text = readers or self.fields["text"].help_text
+        return self
+
+
+def build_words_form(label: str, readers: str = "") -> Callable[..., WordsForm]:
+    """Return a factory for `WordsForm` instances with this label and help text."""
+    return lambda *sent: WordsForm(*sent).set_text_label(label, readers)
+
+
+class SupplementForm(WordsForm):
+    """A form for a speaker's supplement or recurrence report; the unit gets text and photos, never the audio."""
+
+    text = WordsField(label=_("写在这里"), widget=TextareaBesideRecording(attrs={"rows": 3}))
+    recording = RecordingField()
+    photos = build_resident_photos_field()
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["text"].help_text = UNIT_READS
+        make_text_optional_if_recorded(self, "text")
+
+
+class UnitVoiceForm(WordsForm):
+    """The form in which a unit submits a voice of its own."""
+
+    text = WordsField(label=_("要说的事（原话不公开）"), widget=forms.Textarea(attrs={"rows": 3}))
+    where = LocationField()
+    photos = build_resident_photos_field()
+
+
+class IntakeForm(TokenForm):
+    """The staff form for recording voices in a row; community, date and channel carry over to the next one."""
+
+    community = forms.ModelChoiceField(
+        label=_("社区"), queryset=Place.objects.none(), empty_label=None, to_field_name="path"
+    )
+    heard_on = DayField(label=_("反映日期"))
+    channel = forms.ChoiceField(label=_("来源"), choices=[(one.value, one.label) for one in STAFF_RECORDED_CHANNELS])
+    door = DoorField(
+        label=_("门牌"),
+        required=False,
+        dictated=True,
+        widget=forms.TextInput(attrs={"placeholder": "3-201", "autofocus": True}),
+    )
+    name = NameField(
+        label=_("姓名"),
+        required=False,
+        max_length=120,
+        widget=forms.TextInput(attrs={"placeholder": _("空着就是匿名")}),
+    )
+    for_whom = NameField(
+        label=_("替谁说的"),
+        required=False,
+        max_length=120,
+        widget=forms.TextInput(attrs={"placeholder": _("本人说的就空着")}),
+    )
+    words = WordsField(label=_("诉求内容"), widget=forms.TextInput)
+    where = LocationField(help_text="", widget=forms.TextInput(attrs={"placeholder": _("3 幢楼下")}))
+    at_home = forms.BooleanField(label=_("就在本人家里，同意告诉上门的人"), required=False)
+    phone = PhoneField()
+    person = forms.CharField(required=False, max_length=LONGEST_ANSWER, widget=forms.HiddenInput)
+    for_person = forms.CharField(required=False, max_length=LONGEST_ANSWER, widget=forms.HiddenInput)
+
+    def __init__(self, *args: Any, communities: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["community"].queryset = communities  # type: ignore[attr-defined]
+
+    def clean(self) -> dict[str, Any]:
+        """Require a door number if the problem is in the speaker's home."""
+        return validate_door_if_at_home(self, super().clean() or {})
+
+
+class NumberAndReasonForm(forms.Form):
+    """A form for a register number and a reason."""
+
+    number = forms.CharField(label=_("编号"), max_length=40)
+    reason = forms.CharField(label=_("为什么"), max_length=200)
+
+
+class LinkVoiceForm(NumberAndReasonForm):
+    """A form for linking a voice to a matter, optionally with the voices of identical text."""
+
+    same = forms.BooleanField(required=False, initial=True)
+
+    def __init__(self, *args: Any, same: int = 0, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        if same:
+            self.fields["same"].label = format_identical_voices_label(same)
+        else:
+            self.fields["same"].widget = forms.HiddenInput()
+            self.fields["same"].initial = None

@@ -1,0 +1,43 @@
+"""Forms for reminding a matter's holder (催办) and for supervising a matter (督办)."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import date, timedelta
+
+from django import forms
+from django.utils import timezone
+from django.utils.translation import gettext_lazy as _
+
+from mulin.core.forms.fields import DayField, TokenForm
+
+
+def _build_days_ahead_default(n: int) -> Callable[[], date]:
+    return lambda: timezone.localdate() + timedelta(days=n)
+
+
+class UrgeForm(TokenForm):
+    """A form for a reminder to a matter's holder, with the date by which it must respond."""
+
+    text = forms.CharField(label=_("催办内容（公开）"), max_length=300)
+    due = DayField(
+        label=_("回复期限"), planned=True, initial=_build_days_ahead_default(2), help_text=_("办理时限不变。")
+    )
+
+
+class SuperviseForm(TokenForm):
+    """A form for the office's supervision demand and its next review date."""
+
+    text = forms.CharField(label=_("督办要求（公开）"), max_length=300)
+    due = DayField(
+        label=_("下次检查日期"),
+        planned=True,
+        initial=_build_days_ahead_default(7),
+        help_text=_("承办单位不变；结案以后，督办自动结束。"),
+    )
+
+
+class EndSupervisionForm(TokenForm):
+    """A form for the reason why the office ends its supervision of a matter."""
+
+    text = forms.CharField(label=_("原因（公开）"), max_length=300)

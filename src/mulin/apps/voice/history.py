@@ -1,0 +1,65 @@
+"""Voices and their state, as lines of a resident's history at the counter."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from django.db.models import FilteredRelation, Prefetch, Q, prefetch_related_objects
+from django.urls import reverse
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.voice.models import Commitment, Matter, Voice
+from mulin.apps.voice.queries.status_labels import get_staff_status
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.i18n.language import format_short_date
+from mulin.core.people import history
+from mulin.core.people.history import HistoryItem
+from mulin.core.people.models import Person
+
+
+def _describe_commitments(matter: Matter) -> Iterator[str]:
+    for row in matter.commitments.all():
+        said = {"unit": row.owner.title, "what": row.what, "day": format_short_date(row.due_on)}
+        yield _("%(unit)s承诺 %(day)s 前：%(what)s") % said
+
+
+def _describe_voice_status(voice: Voice) -> str:
+    """Describe a voice's state or, once it is linked, its matter's status and open commitments."""
+    link = getattr(voice, "link", None)
+    if link is None or voice.state != Voice.State.LINKED:
+        return voice.staff_state
+    matter = link.matter
+    return _("；").join(
+        [matter.title, str(get_staff_status(matter.phase, matter.outcome).label), *_describe_commitments(matter)]
+    )
+
+
+def _list_voice_history(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
+    open_ones = Commitment.objects.filter(delivered_at=None, dropped_at=None).select_related("owner").order_by("due_on")
+    rows = gate.filter_visible(Voice.objects.filter(Q(speaker=person) | Q(spoken_by=person)), viewer, "list").exclude(
+        state=Voice.State.MISTAKE
+    )
+    rows = rows.annotate(link=FilteredRelation("links", condition=Q(links__undone_at=None)))
+    rows = rows.select_related("thread", "words", "link__matter")  # type: ignore[misc]
+    said = list(dict.fromkeys(rows.order_by("-heard_at", "-pk")[:most]))
+    matters = [link.matter for voice in said if (link := getattr(voice, "link", None))]
+    prefetch_related_objects(matters, Prefetch("commitments", open_ones))
+    for voice in said:
+        number = voice.thread.number
+        records = voice.state not in Voice.GONE and viewer.can("voice.record", voice.place_path)
+        yield HistoryItem(
+            at=voice.heard_at,
+            what=gettext_lazy("反映诉求") if voice.speaker_id == person.pk else gettext_lazy("代他人反映"),
+            text=voice.words.text or _("原话已经按本人要求删掉了。"),
+            quoted=True,
+            stands=_describe_voice_status(voice),
+            url=reverse("voice:voice_desk", args=[number]),
+            slip=number if records else "",
+            wrong=reverse("voice:who", args=[number]) if records else "",
+        )
+
+
+def register_history() -> None:
+    history.register("voice", _list_voice_history, history.Topic.REQUESTS)

@@ -1,0 +1,70 @@
+"""Conflicts of interest: a person who works for a unit responsible for a matter never evaluates it."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Sequence
+
+from mulin.apps.voice.models import Matter, Voice
+from mulin.apps.voice.rules import matter as rules
+from mulin.core.access.queries import list_employing_units, list_login_refs
+from mulin.core.gate import Viewer
+from mulin.core.people.models import Person
+from mulin.core.people.phone import extract_phone_digits
+from mulin.core.places.normalization import build_name_key
+from mulin.core.records.days import to_local_date
+from mulin.core.records.writing import load_thread_entries
+
+
+def map_voices_to_people(voices: Sequence[Voice]) -> dict[int, list[Person]]:
+    """Return each voice's possible speakers by voice key; an unlinked voice matches by name and phone number."""
+    signs = {
+        one.pk: (build_name_key(one.speaker_name), extract_phone_digits(one.speaker_phone))
+        for one in voices
+        if not one.speaker
+    }
+    names = {name for name, phone in signs.values() if name and phone}
+    people = defaultdict(list)
+    for person in Person.objects.filter(name_key__in=names).exclude(phone="") if names else ():
+        people[person.name_key, extract_phone_digits(person.phone)].append(person)
+    return {one.pk: [one.speaker] if one.speaker else people[signs[one.pk]] for one in voices}
+
+
+def _has_conflict_of_interest(
+    people: list[Person], groups: set[str], matter: Matter, state: rules.MatterState | None
+) -> bool:
+    groups = groups | (list_employing_units(people, since=to_local_date(matter.opened_at)) if people else set())
+    if groups and state is None:
+        state = rules.fold_matter_entries(load_thread_entries(matter.thread))
+    return bool(state and (groups & {*state.owners, state.holder} or state.writers & list_login_refs(people)))
+
+
+def is_speaker_in_responsible_unit(voice: Voice, matter: Matter, state: rules.MatterState | None = None) -> bool:
+    """Return whether a speaker works or recorded for a unit that holds, held or made a commitment on a matter."""
+    groups = {str(voice.speaker_group.uuid)} if voice.speaker_group else set()
+    return _has_conflict_of_interest(map_voices_to_people([voice])[voice.pk], groups, matter, state)
+
+
+def is_person_in_responsible_unit(person: str, matter: Matter, state: rules.MatterState) -> bool:
+    """Return whether the person with this uuid works or recorded for a unit responsible for a matter."""
+    return bool(person) and _has_conflict_of_interest(list(Person.objects.filter(uuid=person)), set(), matter, state)
+
+
+def is_viewer_in_responsible_unit(by: Viewer, matter: Matter, state: rules.MatterState) -> bool:
+    """Return whether an evaluation of this matter concerns the viewer's own work, however the viewer signed in."""
+    return (
+        bool(by.groups & state.owners)
+        or by.ref in state.writers
+        or is_person_in_responsible_unit(by.person, matter, state)
+    )
+
+
+def list_voices_for_follow_up(by: Viewer, matter: Matter, voices: Sequence[Voice]) -> list[Voice]:
+    """Keep the voices whose evaluation the viewer may record: none about their own work, none they recorded."""
+    others = [
+        voice
+        for voice in voices
+        if voice.recorded_by != by.ref or (voice.speaker is not None and str(voice.speaker.uuid) == by.person)
+    ]
+    state = rules.fold_matter_entries(load_thread_entries(matter.thread)) if others else None
+    return others if state and not is_viewer_in_responsible_unit(by, matter, state) else []

@@ -1,0 +1,94 @@
+"""Queries for paper: forms by their code, print statistics, and receipts in delivery order."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import Any
+from urllib.parse import urlsplit
+
+from django.db.models import Count, Q, QuerySet
+from django.utils.translation import gettext as _
+
+from mulin import canon
+from mulin.apps.voice.models import Sheet, Voice, VoiceLink
+from mulin.apps.voice.rules.text_cleaning import is_quoted_from
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.places.models import Place
+from mulin.core.places.normalization import build_natural_sort_key
+from mulin.core.places.queries import format_full_address, get_community_path, get_community_title
+from mulin.core.refusals import Refusal
+
+CODE_LENGTH = 8
+MAX_SUMMARY_ROWS = 60  # lines: three forms in each of the communities
+
+
+def parse_sheet_code(text: str) -> str:
+    """Return the normalised form code from typed text or a QR code's URL, or "" if there is none."""
+    if "/" in text:
+        text = urlsplit(text.strip()).path.strip("/").rpartition("/")[2]
+    signs = canon.normalize_typed_code(text)
+    return f"{signs[:4]}-{signs[4:]}" if len(signs) == CODE_LENGTH else ""
+
+
+def get_sheet_by_code(text: str, viewer: Viewer) -> Sheet:
+    """Return the paper form with a typed or scanned code, or raise a refusal."""
+    rows = gate.filter_visible(Sheet.objects.select_related("place", "voice__thread"), viewer, "type")
+    found = rows.filter(code=parse_sheet_code(text)).first()
+    if found is None:
+        raise Refusal(_("没有这张表。请对着二维码下面的 8 个字再看一遍；公用的空白表上只有 ML 开头的编号。"))
+    return found
+
+
+def count_printed_sheets(viewer: Viewer) -> list[dict[str, Any]]:
+    """Count the paper forms printed and typed back in, per form type and community."""
+    rows = gate.filter_visible(Sheet.objects.all(), viewer, "list").values("place", "form")
+    counted = rows.annotate(printed=Count("pk"), back=Count("pk", filter=Q(typed_at__isnull=False)))
+    found = list(counted.order_by("place__name", "place", "form")[:MAX_SUMMARY_ROWS])
+    names, places = dict(Sheet.Form.choices), Place.objects.in_bulk([row["place"] for row in found])
+    return [{**row, "name": names[row["form"]], "where": places[row["place"]].title} for row in found]
+
+
+def list_recently_typed_sheets(viewer: Viewer) -> QuerySet[Sheet]:
+    """Return the paper forms that the viewer typed in, latest first."""
+    rows = gate.filter_visible(Sheet.objects.filter(typed_by=viewer.ref), viewer, "list")
+    return rows.order_by("-typed_at", "-pk")
+
+
+def _is_below_community(voice: Voice) -> bool:
+    return voice.place_path.count("/") > max(get_community_path(voice.place_path).count("/"), 1)
+
+
+def format_receipt_address(voice: Voice) -> str:
+    """Return the address within its community to which a voice's receipt is delivered; empty if none was given."""
+    if not _is_below_community(voice):
+        return voice.address
+    return format_full_address(voice.place).removeprefix(f"{get_community_title(voice.place_path)} ")
+
+
+def get_receipt_subjects(voices: Sequence[Voice]) -> dict[int, str]:
+    """Return the subject to print on each voice's receipt: its matter's public title, or else only its kind.
+
+    A title quoted from the speaker's words is withheld although it is public: the receipt shows it beside the
+    speaker's door.
+    """
+    links = VoiceLink.objects.filter(voice__in=voices, undone_at=None).order_by("pk")
+    titles = dict(links.values_list("voice", "matter__title"))
+    found = {}
+    for voice in voices:
+        title = None if voice.confidential else titles.get(voice.pk)
+        found[voice.pk] = title if title and not is_quoted_from(title, voice.words.text) else voice.get_kind_display()
+    return found
+
+
+def sort_for_delivery(numbers: Iterable[str], *, named_only: bool) -> list[str]:
+    """Sort voice numbers in walking order: door by door in each community, then written addresses, then others."""
+    rows = Voice.objects.filter(thread__number__in=list(numbers)).select_related("thread")
+    if named_only:
+        rows = rows.exclude(speaker=None, speaker_group=None, speaker_name="")
+
+    def order(voice: Voice) -> tuple[int, list[str], int]:
+        rank = 0 if _is_below_community(voice) else 1 if voice.address else 2
+        return rank, build_natural_sort_key(voice.place_path + (voice.address if rank else "")), voice.pk
+
+    return [voice.thread.number for voice in sorted(rows, key=order)]

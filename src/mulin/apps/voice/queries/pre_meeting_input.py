@@ -1,0 +1,28 @@
+"""Voices that were sent to a meeting before it began."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from django.urls import reverse
+
+from mulin.apps.voice.models import Voice
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.meetings.models import Meeting
+from mulin.core.meetings.pre_meeting_input import ITEM, WORDS, PreMeetingInput
+
+
+def build_meeting_source_key(meeting: str, kind: str) -> str:
+    """Return the source key that marks a voice as submitted ahead of a meeting."""
+    return f"before:{meeting}:{kind}"
+
+
+def list_pre_meeting_voices(meeting: Meeting, viewer: Viewer) -> Iterator[PreMeetingInput]:
+    """Yield the voices submitted ahead of a meeting, oldest first, except withdrawn ones."""
+    kinds = {build_meeting_source_key(meeting.thread.number, kind): kind for kind in (ITEM, WORDS)}
+    rows = Voice.objects.filter(source_key__in=kinds, words__shredded_at=None).exclude(state__in=Voice.GONE)
+    for row in gate.filter_visible(rows, viewer, "read").select_related("thread", "words").order_by("pk"):
+        yield PreMeetingInput(
+            kinds[row.source_key], row.words.text, reverse("voice:voice_desk", args=[row.thread.number])
+        )

@@ -1,0 +1,195 @@
+"""Voices and matters as public Open311 (GeoReport) service requests, one per register number.
+
+A waiting voice is open and has no description. A linked one shows what its matter's page shows: a
+worker's title and description, never a speaker's words, name or door.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from decimal import Decimal
+from typing import Any
+
+from django.db.models import Exists, OuterRef, Q, QuerySet
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.models import Matter, Posted, Voice, VoiceLink
+from mulin.apps.voice.queries import categories
+from mulin.apps.voice.queries.matters import build_public_steps
+from mulin.apps.voice.queries.pagination import slice_by_primary_keys
+from mulin.apps.voice.queries.public_data import format_local_timestamp
+from mulin.apps.voice.rules.matter import LIVE, Phase
+from mulin.apps.voice.rules.open311_services import (
+    LOCAL_SERVICE_GROUP,
+    SERVICES,
+    Open311Service,
+    describe_service_attributes,
+)
+from mulin.core import gate
+from mulin.core.gate import ANONYMOUS
+from mulin.core.places.geometry import E7
+from mulin.core.places.models import Place
+from mulin.core.places.queries import get_community_path
+
+OPEN, CLOSED = "open", "closed"
+ENDED = (Voice.State.ANSWERED, Voice.State.REFERRED, Voice.State.MISTAKE)
+MAX_DESCRIPTION_LENGTH = 4000  # characters of a description, by the specification
+
+
+def get_open311_service(code: str) -> Open311Service:
+    """Return the Open311 service for a category code."""
+    return SERVICES.get(code) or Open311Service(code, LOCAL_SERVICE_GROUP, categories.get_category_name(code))
+
+
+@dataclass(frozen=True)
+class ServiceRequestFilters:
+    """The filters of an Open311 query for service requests."""
+
+    numbers: tuple[str, ...] = ()
+    services: tuple[str, ...] = ()
+    statuses: tuple[str, ...] = ()
+    start: datetime | None = None
+    end: datetime | None = None
+    updated_after: datetime | None = None
+    updated_before: datetime | None = None
+
+
+def filter_service_requests(asked: ServiceRequestFilters) -> QuerySet[Voice]:
+    """Return the voices that match an Open311 query, latest first; request numbers override all other filters."""
+    rows = Voice.objects.select_related("thread", "posted").order_by("-recorded_at", "-pk")
+    if asked.numbers:
+        return rows.filter(thread__number__in=asked.numbers)
+    if asked.updated_after:  # with those withdrawn as mistakes: a mirror that has one must learn that it is closed
+        rows = rows.filter(_match_changed_since(asked.updated_after))
+    else:
+        rows = rows.exclude(state=Voice.State.MISTAKE)
+    if asked.updated_before:  # `updated_datetime` is told to the second
+        rows = rows.exclude(_match_changed_since(asked.updated_before.replace(microsecond=0) + timedelta(seconds=1)))
+    if asked.start:
+        rows = rows.filter(recorded_at__gte=asked.start)
+    if asked.end:
+        rows = rows.filter(recorded_at__lte=asked.end)
+    if asked.services:
+        rows = rows.filter(_match_service_codes(asked.services))
+    if len(set(asked.statuses)) == 1:
+        rows = rows.filter(_match_closed_requests() if asked.statuses[0] == CLOSED else ~_match_closed_requests())
+    return rows
+
+
+def _match_linked_matter(**matter: Any) -> Exists:
+    return Exists(VoiceLink.objects.filter(voice=OuterRef("pk"), undone_at=None, **matter))
+
+
+def _match_changed_since(at: datetime) -> Q:
+    seen = gate.filter_visible(Matter.objects.filter(thread__changed_at__gte=at), ANONYMOUS, "export")
+    return Q(thread__changed_at__gte=at) | Q(_match_linked_matter(matter__in=seen))
+
+
+def _match_service_codes(codes: Sequence[str]) -> Q:
+    loose = Q(posted__service_code__in=codes)
+    if "other" in codes:
+        loose |= Q(posted=None)
+    return Q(_match_linked_matter(matter__category__in=codes)) | ~Q(_match_linked_matter()) & loose
+
+
+def _match_closed_requests() -> Q:
+    gone = Q(state=Voice.State.WITHDRAWN, thread__kind="voice")
+    return Q(state__in=ENDED) | gone | Q(_match_linked_matter(matter__phase=Phase.CLOSED))
+
+
+def e7_to_degrees(e7: int | None) -> float | None:
+    """Convert a coordinate in units of 1e-7 degree to degrees."""
+    return None if e7 is None else e7 / E7
+
+
+def serialize_service_requests(
+    rows: QuerySet[Voice], *, start: int = 0, stop: int | None = None
+) -> list[dict[str, Any]]:
+    """Serialize voices as Open311 service requests, in three queries for any number."""
+    found = list(slice_by_primary_keys(rows, start, stop) if stop is not None else rows)
+    links = VoiceLink.objects.filter(voice__in=[row.pk for row in found], undone_at=None)
+    seen = gate.filter_visible(Matter.objects.all(), ANONYMOUS, "export")
+    links = links.filter(matter__in=seen).select_related("matter__thread", "matter__holder")
+    matters = {link.voice_id: link.matter for link in links}
+    homes = _map_communities_by_path(found)
+    return [
+        _serialize_service_request(row, matters.get(row.pk), homes.get(get_community_path(row.place_path)))
+        for row in found
+    ]
+
+
+def _map_communities_by_path(rows: Iterable[Voice]) -> dict[str, Place]:
+    paths = {get_community_path(row.place_path) for row in rows}
+    return {
+        place.path: place for place in gate.filter_visible(Place.objects.filter(path__in=paths), ANONYMOUS, "export")
+    }
+
+
+def _serialize_service_request(voice: Voice, matter: Matter | None, home: Place | None) -> dict[str, Any]:
+    posted = getattr(voice, "posted", None)
+    code = matter.category if matter else posted.service_code if posted else "other"
+    status, notes = _compute_status_and_notes(voice, matter)
+    thread = matter.thread if matter else voice.thread
+    due = matter.due_at if matter and matter.phase in LIVE else voice.due_at
+    return {
+        "service_request_id": voice.thread.number,
+        "status": status,
+        "status_notes": notes,
+        "service_name": categories.get_category_name(code),
+        "service_code": code,
+        "description": f"{matter.title}\n{matter.description}"[:MAX_DESCRIPTION_LENGTH] if matter else None,
+        "agency_responsible": matter.holder.title if matter else None,
+        "service_notice": None,
+        "requested_datetime": format_local_timestamp(voice.recorded_at),
+        "updated_datetime": format_local_timestamp(max(voice.thread.changed_at, thread.changed_at)),
+        "expected_datetime": format_local_timestamp(due) if status == OPEN else None,
+        # Address and coordinates are the community's: a door or building could identify the speaker.
+        "address": home.title if home else None,
+        "address_id": home.path if home else None,
+        "zipcode": None,
+        "lat": e7_to_degrees(home.lat_e7) if home else None,
+        "long": e7_to_degrees(home.lon_e7) if home else None,
+        "media_url": None,
+    }
+
+
+def _compute_status_and_notes(voice: Voice, matter: Matter | None) -> tuple[str, str]:
+    if voice.state == Voice.State.WITHDRAWN and voice.thread.kind == "voice":
+        return CLOSED, _("反映人收回了这条民声")
+    if matter is None:
+        return (CLOSED if voice.state in ENDED else OPEN), str(voice.get_state_display())
+    now = [step for step in build_public_steps(matter) if step.state == "now"] or build_public_steps(matter)[-1:]
+    notes = "；".join(f"{step.name}：{step.note}" if step.note else step.name for step in now)
+    if matter.thread.number != voice.thread.number:
+        notes = _("归入 %(number)s") % {"number": matter.thread.number} + "；" + notes
+    return (CLOSED if matter.phase == Phase.CLOSED else OPEN), notes
+
+
+def describe_open311_data(voice: Voice) -> list[tuple[str, str]]:
+    """Return the labels and values that an Open311 client sent with a voice; empty for other channels.
+
+    The media URL is plain text and is never fetched. The voice must be read with `posted__key`.
+    """
+    posted: Posted | None = getattr(voice, "posted", None)
+    if posted is None:
+        return []
+    point = ""
+    if posted.lat_e7 is not None and posted.lon_e7 is not None:
+        point = ", ".join(f"{Decimal(part) / E7:.7f}" for part in (posted.lat_e7, posted.lon_e7))
+    facts = [
+        (_("哪个程序"), posted.key.name),
+        (_("选的类别"), categories.get_category_name(posted.service_code)),
+        *(
+            describe_service_attributes(get_open311_service(posted.service_code), json.loads(posted.attributes))
+            if posted.attributes
+            else []
+        ),
+        (_("写的地址"), posted.address),
+        (_("经纬度"), point),
+        (_("电子邮箱"), posted.email),
+        (_("照片网址（没有打开过）"), posted.media_url),
+    ]
+    return [(name, value) for name, value in facts if value]

@@ -1,0 +1,219 @@
+"""Speakers' input for those who work on a matter: locations and supplements, never identities.
+
+A unit reads only what the speaker was told beforehand that it would read. Local workers read everything.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from functools import cache
+from typing import Any, NamedTuple
+from uuid import UUID
+
+from django.db.models import CharField, IntegerField, QuerySet, UUIDField, Value
+from django.db.models.functions import Cast
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.models import Correction, Evaluation, Matter, Voice
+from mulin.apps.voice.queries.location import describe_nearest_building
+from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES, REPORT_RECORDING, RESIDENT_PHOTO_ROLES
+from mulin.apps.voice.rules.door_numbers import find_door_numbers
+from mulin.core.places.geometry import format_degrees
+from mulin.core.places.models import Kind
+from mulin.core.places.normalization import build_name_key
+from mulin.core.places.queries import coarsen_to_building
+from mulin.core.records.models import Attachment
+
+MAX_VOICES_SHOWN = 50  # of a matter that its page reads
+MAX_SUPPLEMENTS_SHOWN = 100  # of the latest things that were added to a matter
+FILE_COLUMNS: dict[str, Any] = {"uuid": UUIDField(), "width": IntegerField(), "height": IntegerField()}
+LOCATION_FIELDS = (  # what is read of a voice for it
+    *("thread__number", "state", "place", "where", "for_unit", "confidential", "lat_e7", "lon_e7"),
+    *("spot__kind", "spot__name", "spot__name_en"),
+)
+
+
+@dataclass(frozen=True)
+class ReportedLocation:
+    """One speaker's location for a problem; `at_home` means the speaker agreed that the unit sees the door."""
+
+    words: str
+    place: str = ""
+    at_home: bool = False
+    point: str = ""
+    beside: str = ""
+
+
+@dataclass(frozen=True)
+class Supplement:
+    """The text, photos or recording that a speaker added at one time; `number` is the voice's number."""
+
+    at: datetime
+    what: str
+    text: str
+    number: str
+    photos: Sequence[_SupplementRow] = ()
+    first: bool = False  # why it is not solved is read before everything else
+    recording: UUID | None = None
+
+
+@dataclass(frozen=True)
+class SpeakerInput:
+    """A matter's reported locations and supplements: reasons why it is unsolved first, then the newest."""
+
+    spots: Sequence[ReportedLocation]
+    added: Sequence[Supplement]
+    located: Sequence[str] = ()  # the numbers of the voices that the spots come from
+
+    @property
+    def pressing(self) -> bool:
+        """Return whether the first supplement says why the matter is not solved."""
+        return bool(self.added) and self.added[0].first
+
+
+def _load_located_voices(matter: int) -> QuerySet[Voice]:
+    rows = Voice.objects.filter(links__matter=matter, links__undone_at=None)
+    return rows.select_related("thread", "spot").only(*LOCATION_FIELDS).order_by("pk")[:MAX_VOICES_SHOWN]
+
+
+def _build_reported_locations(voices: Iterable[Voice]) -> Iterator[ReportedLocation]:
+    for voice in voices:
+        point = (
+            f"{format_degrees(voice.lat_e7)},{format_degrees(voice.lon_e7)}" if voice.lat_e7 and voice.lon_e7 else ""
+        )
+        if voice.where or voice.spot or point:
+            near = describe_nearest_building((voice.lon_e7, voice.lat_e7)) if voice.lat_e7 and voice.lon_e7 else ""
+            name, at_home = "", False
+            if voice.spot:
+                name = "" if build_name_key(voice.spot.title) in build_name_key(voice.where) else voice.spot.title
+                at_home = voice.spot.kind == Kind.DOOR and voice.spot_id == voice.place_id
+            yield ReportedLocation(voice.where, name, at_home, point, near)
+
+
+class _SupplementRow(NamedTuple):
+    """One row of the supplements union: an evaluation, more text, a photo, or a recording (text is its role)."""
+
+    kind: str
+    voice: int
+    at: datetime
+    text: str | None
+    yes: bool  # solved; or: broken again
+    for_unit: bool
+    round: int
+    uuid: UUID | None
+    width: int | None
+    height: int | None
+
+
+def _build_text_literal(kind: str) -> Value:
+    return Value(kind, output_field=CharField())
+
+
+@cache
+def _build_supplement_querysets() -> tuple[QuerySet[Any, Any], ...]:
+    """Build the evaluation, supplement, photo and recording querysets with `_SupplementRow`'s columns; only copies run."""
+    no, none = Value(value=False), Value(0)
+    no_file = [Cast(Value(None), field) for field in FILE_COLUMNS.values()]
+    judged = Evaluation.objects.values_list(
+        _build_text_literal("judged"), "voice", "at", "comment__text", "solved", "for_unit", "round", *no_file
+    )
+    added = Correction.objects.values_list(
+        _build_text_literal("added"), "voice", "at", "words__text", "again", "for_unit", none, *no_file
+    )
+    photos = Attachment.objects.filter(role__in=RESIDENT_PHOTO_ROLES).values_list(
+        _build_text_literal("photo"), "thread__voice", "at", _build_text_literal(""), no, no, none, *FILE_COLUMNS
+    )
+    aloud = Attachment.objects.filter(role__in=RECORDING_ROLES).values_list(
+        _build_text_literal("aloud"), "thread__voice", "at", "role", no, no, none, *FILE_COLUMNS
+    )
+    return judged, added, photos, aloud
+
+
+def _load_supplement_rows(voices: Iterable[int], matter: int | None) -> list[_SupplementRow]:
+    """Return the latest additions to these voices, and their evaluations of the matter, in one query."""
+    keys, (judged, added, *files) = list(voices), _build_supplement_querysets()
+    rows = judged.filter(voice__in=keys, matter=matter).union(
+        added.filter(voice__in=keys), *(one.filter(thread__voice__in=keys) for one in files), all=True
+    )
+    return [_SupplementRow(*row) for row in rows.order_by("-at")[:MAX_SUPPLEMENTS_SHOWN]]
+
+
+def _describe_supplement_kind(row: _SupplementRow) -> str:
+    if row.kind == "judged":
+        return _("说解决了") if row.yes else _("说没有解决，因为")
+    return _("说又出问题了") if row.yes else _("补充")
+
+
+def _explains_why_unsolved(row: _SupplementRow, matter: Matter) -> bool:
+    """Return whether a supplement says why the matter, in its current round, is not solved."""
+    if row.kind == "judged":
+        return not row.yes and row.round >= matter.round - 1
+    return row.yes and row.at >= matter.clock_start
+
+
+def _build_supplements(
+    voices: dict[int, Voice], matter: Matter | None, *, staff: bool, whole: bool = True
+) -> Iterator[Supplement]:
+    """Yield supplements with their photos and, for staff, recordings; `whole` includes the original recording."""
+    photos: dict[tuple[int, datetime], list[_SupplementRow]] = defaultdict(list)
+    shown = [key for key, voice in voices.items() if staff or not voice.confidential]
+    rows = _load_supplement_rows(shown, matter.pk if matter else None) if shown else []
+    for row in reversed(rows):
+        if row.kind == "photo":
+            photos[row.voice, row.at].append(row)
+    # A recording identifies its speaker, so a unit never gets it.
+    aloud = [row for row in rows if row.kind == "aloud" and staff]
+    later = {(row.voice, row.at): row.uuid for row in aloud if row.text != REPORT_RECORDING}
+    for row in rows:
+        if row.kind in {"photo", "aloud"}:
+            continue
+        sent, text = photos.pop((row.voice, row.at), ()), row.text if staff or row.for_unit else ""
+        if text or sent:
+            number = voices[row.voice].thread.number
+            presses, recording = (
+                matter is not None and _explains_why_unsolved(row, matter),
+                later.pop((row.voice, row.at), None),
+            )
+            yield Supplement(row.at, _describe_supplement_kind(row), text or "", number, sent, presses, recording)
+    for row in aloud:  # the first, and those of a judgement of another matter
+        if whole if row.text == REPORT_RECORDING else (row.voice, row.at) in later:
+            yield Supplement(row.at, _("录音"), "", voices[row.voice].thread.number, recording=row.uuid)
+    for (voice, at), sent in photos.items():  # what is left came with the first words
+        yield Supplement(at, _("说的时候交来的照片"), "", voices[voice].thread.number, sent)
+
+
+def load_speaker_input(matter: Matter, *, staff: bool, voices: Sequence[Voice] | None = None) -> SpeakerInput:
+    """Return the locations and supplements that a matter's speakers allowed the unit to read.
+
+    `staff` adds what only local workers may read. Pass `voices` if they are already loaded.
+    """
+    rows = [
+        row for row in (_load_located_voices(matter.pk) if voices is None else voices) if row.state not in Voice.GONE
+    ]
+    added = sorted(
+        _build_supplements({row.pk: row for row in rows}, matter, staff=staff),
+        key=lambda one: (one.first, one.at),
+        reverse=True,
+    )
+    located = [row for row in rows if (staff or row.for_unit) and (row.where or row.spot or row.lat_e7)]
+    return SpeakerInput(
+        tuple(dict.fromkeys(_build_reported_locations(located))), added, [row.thread.number for row in located]
+    )
+
+
+def list_voice_supplements(voice: Voice, matter: Matter | None) -> list[Supplement]:
+    """Return one voice's supplements, newest first, for its speaker and for staff."""
+    return sorted(
+        _build_supplements({voice.pk: voice}, matter, staff=True, whole=False), key=lambda one: one.at, reverse=True
+    )
+
+
+def get_public_place_name(voice: Voice) -> str:
+    """Return the name of the known place that a voice is about, at most a building; never the speaker's text."""
+    if voice.spot is not None:
+        return coarsen_to_building(voice.spot).title
+    at_her_door = any(door.matches_path(voice.place_path) for door in find_door_numbers(voice.where))
+    return coarsen_to_building(voice.place).title if at_her_door else ""

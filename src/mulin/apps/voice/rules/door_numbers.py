@@ -1,0 +1,72 @@
+"""Pure functions that detect a speaker's door number in public text."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any, NamedTuple
+
+from mulin.core.parsing import convert_chinese_numerals, normalize_input
+
+PUBLIC_PAYLOAD_KEYS = (
+    "title",
+    "description",
+    "where",
+    "text",
+    "what",
+    "reason",
+    "ground",
+)  # of an entry: everybody reads them
+_HOUSE = r"(?P<house>\d{1,5})\s*(?:(?:号楼|幢|栋|座|组|队|楼|#)\s*-?\s*"
+_BEFORE_A_FLAT = re.compile(r"(?:(?<=[幢栋座元])|(?<=号楼))\s*[的,]?\s*(?:\d{1,2}[楼层]\s*[的,]?\s*)?(?=\d{3}|\d单元)")
+_WRITTEN = re.compile(
+    rf"(?<![\d-]){_HOUSE}(?:(?P<unit>\d{{1,2}})\s*(?:单元|门|-)\s*)?(?P<door>\d{{1,5}})(?![\d-])"
+    r"|-(?:(?P<entrance>\d{1,2})-)?(?P<number>\d{3,5})(?![\d-]))"  # 3-201; two short numbers are mostly something else
+)
+
+
+class DoorNumber(NamedTuple):
+    """A door as written in a text: building or village group, entrance if given, and number."""
+
+    house: str
+    unit: str
+    number: str
+
+    def matches_path(self, path: str) -> bool:
+        """Return whether this is the door at a place path, whose last parts are its building and its code.
+
+        >>> DoorNumber("3", "", "201").is_at("BG/GH/3/1-201/"), DoorNumber("3", "2", "201").is_at("BG/GH/3/1-201/")
+        (True, False)
+        """
+        *_above, house, code = path.strip("/").split("/")
+        unit, _dash, number = code.rpartition("-")
+        return (self.house, self.number) == (house, number) and self.unit in {"", unit}
+
+
+def find_door_numbers(text: str) -> Iterator[DoorNumber]:
+    """Yield the door numbers that a text mentions.
+
+    >>> list(find_door_numbers("3幢201的水管、5-2-302、2026-12-22 修好，两三天"))
+    [Door(house='3', unit='', number='201'), Door(house='5', unit='2', number='302')]
+    >>> [*find_door_numbers("三幢二〇一漏水")] == [*find_door_numbers("3幢201")]
+    True
+    """
+    for found in _WRITTEN.finditer(_BEFORE_A_FLAT.sub("", convert_chinese_numerals(normalize_input(text)))):
+        unit = found["unit"] or found["entrance"] or ""
+        yield DoorNumber(found["house"], unit, found["door"] or found["number"])
+
+
+def find_doors_in_payload(payload: Mapping[str, Any]) -> list[DoorNumber]:
+    """Return the door numbers mentioned in the public texts of an entry's payload."""
+    return [
+        door
+        for name in PUBLIC_PAYLOAD_KEYS
+        if isinstance(text := payload.get(name), str)
+        for door in find_door_numbers(text)
+    ]
+
+
+def find_disclosed_door_path(doors: Iterable[DoorNumber], paths: Iterable[str]) -> str:
+    """Return the first of the speakers' door paths that one of these door numbers matches, or ""."""
+    known = list(paths)
+    return next((path for door in doors for path in known if door.matches_path(path)), "")

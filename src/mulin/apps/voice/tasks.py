@@ -1,0 +1,160 @@
+"""Staff and unit tasks for commitments, follow-ups and reminders; deadline tasks are in `owed_clocks`."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import datetime, timedelta
+
+from django.db.models import Q, QuerySet, TextField, Value
+from django.db.models.functions import Cast, Concat
+from django.urls import reverse
+from django.utils.functional import Promise
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.voice.actions.reminders import STEER
+from mulin.apps.voice.models import Commitment, Matter
+from mulin.apps.voice.queries import reminders, voices
+from mulin.apps.voice.rules.matter import JUDGING, LIVE
+from mulin.core.gate import Viewer
+from mulin.core.groups.models import GroupKind
+from mulin.core.records import tasks
+from mulin.core.records.days import to_local_date
+from mulin.core.records.models import Entry
+
+MATTER_PLACE_LOOKUP = "matter__place_path"
+ENTRY_PLACE_LOOKUP = "thread__matter__place_path"
+RUNNING = Q(thread__matter__phase__in=[*LIVE])
+
+
+def _list_open_commitments(viewer: Viewer) -> QuerySet[Commitment]:
+    here = viewer.build_scope_filter("matter.open", MATTER_PLACE_LOOKUP)
+    return Commitment.objects.filter(here, matter__phase__in=[*LIVE], delivered_at=None, dropped_at=None)
+
+
+def _list_due_commitments(viewer: Viewer, now: datetime) -> QuerySet[Commitment]:
+    return _list_open_commitments(viewer).filter(due_on__lte=to_local_date(now), matter__paused_until=None)
+
+
+def _list_extension_requests(viewer: Viewer, _now: datetime) -> QuerySet[Commitment]:
+    return _list_open_commitments(viewer).exclude(wanted_on=None).exclude(owner__uuid__in=viewer.groups)
+
+
+def _list_matters_awaiting_evaluation(viewer: Viewer, _now: datetime) -> QuerySet[Matter]:
+    return Matter.objects.filter(
+        viewer.build_scope_filter("voice.judge"), phase__in=[*JUDGING], window_ends__isnull=False
+    )
+
+
+def _build_matter_url(number: str) -> str:
+    return reverse("voice:matter_desk", args=[number])
+
+
+def _list_reminders_to_unit(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
+    """Return unanswered reminders to the viewer's units, except those already among the viewer's place tasks."""
+    if not viewer.groups:
+        return Entry.objects.none()
+    rows = reminders.list_unanswered_reminders().filter(RUNNING, thread__matter__holder__uuid__in=viewer.groups)
+    return rows.exclude(viewer.build_scope_filter("matter.open", ENTRY_PLACE_LOOKUP))
+
+
+def _list_reminders_at_place(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
+    """Return unanswered reminders at the viewer's places; for the office, only on matters that it holds."""
+    hers = ~viewer.build_scope_filter(STEER, ENTRY_PLACE_LOOKUP) | Q(thread__matter__holder__kind=GroupKind.OFFICE)
+    return (
+        reminders.list_unanswered_reminders()
+        .filter(RUNNING, viewer.build_scope_filter("matter.open", ENTRY_PLACE_LOOKUP), hers)
+        .exclude(actor=viewer.ref)
+    )
+
+
+def _list_overdue_reminders(viewer: Viewer, now: datetime) -> QuerySet[Entry]:
+    rows = reminders.list_unanswered_reminders().filter(RUNNING, viewer.build_scope_filter(STEER, ENTRY_PLACE_LOOKUP))
+    return rows.alias(day=Cast(reminders.select_payload_value("due"), TextField())).filter(
+        day__lt=to_local_date(now).isoformat()
+    )
+
+
+def _list_supervision_entries(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
+    return reminders.list_active_supervisions().filter(RUNNING, viewer.build_scope_filter(STEER, ENTRY_PLACE_LOOKUP))
+
+
+def _build_reminder_task_type(
+    name: str, title: str | Promise, verb: str, rows: Callable[[Viewer, datetime], QuerySet[Entry]]
+) -> tasks.TaskType:
+    page = "voice:matter_desk" if verb else "voice:unit_matter"
+    return tasks.TaskType(
+        name=f"voice.{name}",
+        title=title,
+        verb=verb,
+        rows=rows,
+        day=reminders.select_payload_value("due"),
+        text=Concat("thread__title", Value(" · "), reminders.select_payload_value("text"), output_field=TextField()),
+        key="thread__number",
+        url=lambda number: reverse(page, args=[number]),
+        place=ENTRY_PLACE_LOOKUP,
+        whom="thread__matter__holder__name",
+        icon="megaphone",
+    )
+
+
+def register_tasks() -> None:
+    tasks.register(
+        tasks.TaskType(
+            name="voice.promise_due",
+            title=_("跟进到期承诺"),
+            verb="matter.open",
+            rows=_list_due_commitments,
+            day="due_on",
+            text="what",
+            whom="owner__name",
+            key="matter__thread__number",
+            url=_build_matter_url,
+            covers=("voice.Commitment.due_on",),
+            place=MATTER_PLACE_LOOKUP,
+        ),
+        tasks.TaskType(
+            name="voice.later_day",
+            title=_("审核延期"),
+            verb="matter.open",
+            rows=_list_extension_requests,
+            day="due_on",
+            text="what",
+            whom="owner__name",
+            key="matter__thread__number",
+            url=lambda number: f"{_build_matter_url(number)}?do=agree",
+            place=MATTER_PLACE_LOOKUP,
+            pile_url=lambda: reverse("voice:desk", query={"flag": "proposals"}),
+            icon="hourglass",
+        ),
+        tasks.TaskType(
+            name="voice.judgement",
+            title=_("回访"),
+            verb="voice.judge",
+            rows=_list_matters_awaiting_evaluation,
+            day=tasks.build_last_second_expression("window_ends"),
+            text="title",
+            key="thread__number",
+            url=lambda _number: reverse("voice:calls"),
+            covers=("voice.Matter.window_ends",),
+            pile_url=lambda: reverse("voice:calls"),
+            icon="phone",
+        ),
+        tasks.TaskType(
+            name="voice.call",
+            title=_("代单位联系反映人"),
+            verb="voice.record",
+            rows=lambda viewer, _now: voices.list_open_call_requests(viewer),
+            day="asked_at",
+            due=lambda day: day + timedelta(days=1),
+            text="matter__title",
+            whom="unit__name",
+            icon="phone",
+            key="pk",
+            url=lambda key: reverse("voice:call_done", args=[key]),
+            place=MATTER_PLACE_LOOKUP,
+        ),
+        _build_reminder_task_type("urged_unit", _("回复催办"), "", _list_reminders_to_unit),
+        _build_reminder_task_type("urged", _("回复催办"), "matter.open", _list_reminders_at_place),
+        _build_reminder_task_type("urged_in_vain", _("催办未回复"), STEER, _list_overdue_reminders),
+        _build_reminder_task_type("watched", _("检查督办事项"), STEER, _list_supervision_entries),
+    )

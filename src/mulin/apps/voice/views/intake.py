@@ -1,0 +1,152 @@
+"""说说心里话: the page on which a resident reports something without an account."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import datetime
+from functools import partial
+from uuid import UUID
+
+from django.contrib import messages
+from django.forms import HiddenInput
+from django.http import HttpResponse
+from django.shortcuts import redirect, render
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.actions import intake, linking
+from mulin.apps.voice.actions.intake import Speaker
+from mulin.apps.voice.actions.location import parse_problem_location
+from mulin.apps.voice.actions.photos import read_uploaded_photos
+from mulin.apps.voice.actions.receipts import Receipt
+from mulin.apps.voice.forms import ResidentVoiceForm
+from mulin.apps.voice.models import Channel, Matter, VoiceKind
+from mulin.apps.voice.queries.pre_meeting_input import build_meeting_source_key
+from mulin.apps.voice.rules.matter import LIVE
+from mulin.apps.voice.views.rate_limit import reject_over_daily_limit
+from mulin.apps.voice.views.receipt_session import remember_receipt
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.meetings.models import Meeting
+from mulin.core.meetings.pre_meeting_input import ITEM, WORDS
+from mulin.core.people.models import Person
+from mulin.core.places.models import Facility, Place
+from mulin.core.places.queries import find_community_of_path, find_place_by_address, list_communities
+from mulin.core.records.models import Thread
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
+
+
+def _resolve_door_or_community(community: Place, door: str) -> Place:
+    return (find_place_by_address(community.path, door) if door.strip() else None) or community
+
+
+def _find_matter_to_join(request: Request) -> Matter | None:
+    """Return the live public matter on whose page the resident pressed "me too" (我也是), or None."""
+    number = request.GET.get("about", "").replace("\x00", "")
+    rows = Matter.objects.select_related("thread").filter(phase__in=[*LIVE], thread__public=True)
+    return rows.filter(thread__number=number).first() if number else None
+
+
+def _find_questioned_thread(request: Request) -> Thread | None:
+    """Return the public thread, other than a matter, on whose page the resident pressed "ask" (我要问一问)."""
+    number = request.GET.get("about", "").replace("\x00", "")
+    return Thread.objects.filter(number=number, public=True).exclude(kind="matter").first() if number else None
+
+
+def _find_target_meeting(request: Request) -> Meeting | None:
+    """Return the meeting to which the resident is sending an agenda item or a statement, or None."""
+    if request.GET.get("send") not in {ITEM, WORDS}:
+        return None
+    rows = gate.filter_visible(Meeting.objects.select_related("thread"), request.viewer, "read")
+    return rows.filter(thread__number=request.GET.get("about", "").replace("\x00", "")).first()
+
+
+def _find_source_facility(request: Request) -> Facility | None:
+    """Return the map facility from whose page the resident came, or None."""
+    try:
+        return Facility.objects.filter(uuid=UUID(request.GET.get("at", ""))).first()
+    except ValueError:
+        return None
+
+
+def _record_resident_voice(
+    form: ResidentVoiceForm,
+    me: Person | None,
+    spot: Facility | None,
+    viewer: Viewer,
+    now: datetime,
+    *,
+    to: tuple[Meeting, str] | None,
+) -> Receipt:
+    data = form.cleaned_data
+    place = me.place if me else _resolve_door_or_community(data["community"], data["door"])
+    door = "" if me or place != data["community"] else data["door"]  # one we do not know is kept as written
+    where = parse_problem_location(data["where"], home=place, at_home=data["at_home"], door=door)
+    if to and not place.path.startswith(to[0].place_path):
+        place = to[0].place  # those who prepare the meeting must be able to read it
+    if spot and spot.point and spot.title in data["where"]:
+        where = replace(where, point=spot.point)
+    return intake.record_voice(
+        by=viewer,
+        now=now,
+        words=data["words"],
+        channel=Channel.WEB,
+        place=place,
+        kind=data["kind"],
+        speaker=Speaker(person=me) if me else Speaker(name=data["name"], phone=data["phone"], home=door),
+        where=where,
+        photos=read_uploaded_photos(data),
+        recording=data["recording"],
+        words_public=data["words_public"],
+        source_key=build_meeting_source_key(to[0].thread.number, to[1]) if to else "",
+        key=data["key"],
+    )
+
+
+@declare_page_access(everybody=True, post=True)
+def submit_resident_voice(request: Request) -> HttpResponse:
+    """Show the form in which a resident submits a voice, record it and redirect to its receipt."""
+    viewer, now = request.viewer, timezone.now()
+    me = Person.objects.select_related("place").filter(uuid=viewer.person).first() if viewer.person else None
+    about, spot, meeting, send = (
+        _find_matter_to_join(request),
+        _find_source_facility(request),
+        _find_target_meeting(request),
+        request.GET.get("send", ""),
+    )
+    initial: dict[str, object] = {}
+    if about:
+        initial = {"community": find_community_of_path(about.place_path), "words": _("我这里也一样。")}
+    elif meeting:
+        words = _("给“%(title)s”提个议题：") if send == ITEM else _("“%(title)s”我来不了，我想说：")
+        initial = {"community": find_community_of_path(meeting.place_path), "words": words % {"title": meeting.title}}
+        initial["kind"] = VoiceKind.IDEA
+    elif asked := _find_questioned_thread(request):
+        words = _("关于 %(number)s（%(title)s）：") % {"number": asked.number, "title": asked.title}
+        initial = {"community": find_community_of_path(asked.place_path), "words": words}
+    elif spot:
+        initial = {"community": find_community_of_path(spot.place_path), "where": spot.title}
+    files = request.FILES or None
+    form = ResidentVoiceForm(
+        request.POST or None, files, communities=list_communities(), known=me is not None, initial=initial
+    )
+    if meeting:
+        form.fields["words"].help_text = _("准备会议的社工会看到，可能在会上念，不念您的名字。凭回执能看答复。")
+        for name in ("where", "at_home"):
+            form.fields[name].widget = HiddenInput()
+    if request.method == "POST" and form.is_valid() and not reject_over_daily_limit(request, form, now=now):
+        record = partial(_record_resident_voice, form, me, spot, viewer, now, to=(meeting, send) if meeting else None)
+        with refusal_as_form_error(form, "words", files="photos"):
+            slip = (
+                linking.record_voice_about_matter(about=about.thread.number, record=record, by=viewer, now=now)
+                if about
+                else record()
+            )
+            number = slip.voice.thread.number
+            remember_receipt(request, number, key=form.cleaned_data["key"])
+            messages.success(request, _("记下了，谢谢您。"), extra_tags="draft-say")
+            return redirect("voice:said", number=number)
+    follows = not viewer.ref.startswith("login:")
+    context = {"form": form, "me": me, "about": about, "meeting": meeting, "send": send, "would_follow": follows}
+    return render(request, "voice/say.html", context, status=get_form_status_code(request))

@@ -1,0 +1,198 @@
+"""Parsing Open311 queries and posts into plain values, reporting all of a post's errors at once."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from datetime import datetime, timedelta
+
+from django.http import QueryDict
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.actions.open311_intake import Open311Request, compute_request_fingerprint
+from mulin.apps.voice.queries import categories
+from mulin.apps.voice.queries.location import LocationMatch, resolve_location
+from mulin.apps.voice.queries.service_requests import CLOSED, OPEN, ServiceRequestFilters, get_open311_service
+from mulin.apps.voice.rules.open311_services import Open311Service, clean_service_attributes
+from mulin.apps.voice.views.open311.responses import Wrong
+from mulin.core.places.geometry import Point, parse_degrees
+from mulin.core.places.models import Place
+from mulin.core.refusals import Refusal
+
+MAX_DATE_RANGE = timedelta(days=90)
+MAX_PAGE_SIZE = 1000  # requests in one answer, by the specification
+_ATTRIBUTE = re.compile(r"attribute\[([^\[\]]{1,40})\](?:\[\d*\])?")
+
+
+def clean_parameter(text: str) -> str:
+    """Return a parameter without NUL characters or surrounding whitespace."""
+    return text.replace("\x00", "").strip()
+
+
+def _split_comma_list(text: str) -> tuple[str, ...]:
+    return tuple(one for one in map(str.strip, text.split(",")) if one)
+
+
+def check_jurisdiction(given: str, street: Place, host: str) -> None:
+    """Require `jurisdiction_id` to be empty or this sub-district's code or host name.
+
+    Raises
+    ------
+    Wrong
+        404: it is somebody else's.
+    """
+    if given and given.casefold() not in {street.code.casefold(), host.partition(":")[0].casefold()}:
+        raise Wrong(404, _("没有这个 jurisdiction_id：%(given)s") % {"given": given[:80]})
+
+
+def get_requested_service(code: str, *, ended: bool = False) -> Open311Service:
+    """Return the service for a code; `ended` also accepts a retired one, for querying earlier requests.
+
+    Raises
+    ------
+    Wrong
+        400: none was given; 404: there is no such service.
+    """
+    if not code:
+        raise Wrong(400, _("缺 service_code。"))
+    if code not in (categories.get_all_categories() if ended else categories.get_current_category_names()):
+        raise Wrong(404, _("没有这个 service_code：%(given)s") % {"given": code[:80]})
+    return get_open311_service(code)
+
+
+def parse_aware_datetime(name: str, text: str) -> datetime | None:
+    """Parse an ISO datetime with a time zone; return None for an empty parameter.
+
+    Raises
+    ------
+    Wrong
+        400: it is none.
+    """
+    if not text:
+        return None
+    try:  # a plus that was not encoded arrives as a blank
+        at = datetime.fromisoformat(text.replace(" ", "+"))
+    except ValueError:
+        at = None
+    if at is None or at.tzinfo is None or not 1 < at.year < 9999:
+        raise Wrong(400, _("%(name)s 要像 2026-11-24T08:00:00+08:00 这样写，带时区。") % {"name": name})
+    return at
+
+
+def parse_request_filters(get: QueryDict, *, now: datetime) -> ServiceRequestFilters:
+    """Parse the filters of an Open311 query for service requests.
+
+    Raises
+    ------
+    Wrong
+        400: a date, a status, too long a span, too many numbers; 404: a service there is not.
+    """
+    numbers = _split_comma_list(clean_parameter(get.get("service_request_id", "")))
+    if len(numbers) > MAX_PAGE_SIZE:
+        raise Wrong(400, _("一次最多问 %(most)s 个号。") % {"most": MAX_PAGE_SIZE})
+    services = _split_comma_list(get.get("service_code", ""))
+    for code in services:
+        get_requested_service(code, ended=True)
+    statuses = _split_comma_list(get.get("status", ""))
+    if not set(statuses) <= {OPEN, CLOSED}:
+        raise Wrong(400, _("status 只能是 open 或者 closed。"))
+    start, end = (
+        parse_aware_datetime("start_date", get.get("start_date", "")),
+        parse_aware_datetime("end_date", get.get("end_date", "")),
+    )
+    after, before = (parse_aware_datetime(name, get.get(name, "")) for name in ("updated_after", "updated_before"))
+    if numbers:  # they override everything else
+        return ServiceRequestFilters(numbers=numbers)
+    asked = ServiceRequestFilters(services=services, statuses=statuses, updated_after=after, updated_before=before)
+    if (after or before) and not (start or end):  # an old request that changed lately is what is looked for
+        return asked
+    if start is None:
+        start = (end or now) - MAX_DATE_RANGE
+    if end is None:
+        end = start + MAX_DATE_RANGE
+    if end - start > MAX_DATE_RANGE:
+        raise Wrong(400, _("start_date 和 end_date 之间最多 90 天。"))
+    return replace(asked, start=start, end=end)
+
+
+def parse_page_range(get: QueryDict) -> tuple[int, int]:
+    """Return the start and stop index for `page` and `page_size`, the usual Open311 extension.
+
+    Raises
+    ------
+    Wrong
+        400: no number, or out of range.
+    """
+    values = []
+    for name, usual, most in (("page", 1, 100_000), ("page_size", MAX_PAGE_SIZE, MAX_PAGE_SIZE)):
+        text = (get.get(name, "") or str(usual)).lstrip("0")[:9]  # nine digits are already out of range
+        if not (text.isascii() and text.isdigit() and int(text) <= most):
+            raise Wrong(400, _("%(name)s 要是 1 到 %(most)s 的整数。") % {"name": name, "most": most})
+        values.append(int(text))
+    page, size = values
+    return (page - 1) * size, page * size
+
+
+def _parse_posted_point(post: QueryDict, wrong: list[str]) -> Point | None:
+    lat, lon = clean_parameter(post.get("lat", "")), clean_parameter(post.get("long", ""))
+    if not lat and not lon:
+        return None
+    if not lat or not lon:
+        wrong.append(_("lat 和 long 要一起给。"))
+        return None
+    try:
+        return parse_degrees(lon, 180), parse_degrees(lat, 90)
+    except Refusal as refusal:
+        wrong.append(str(refusal))
+        return None
+
+
+def _parse_posted_attributes(post: QueryDict) -> Mapping[str, Sequence[str]]:
+    given: dict[str, list[str]] = {}
+    for name, values in post.lists():
+        match = _ATTRIBUTE.fullmatch(name)
+        if match:
+            given.setdefault(match[1], []).extend(clean_parameter(str(value)) for value in values)
+    return given
+
+
+def _join_posted_name(post: QueryDict) -> str:
+    """Join the posted names, family name first unless they are written in Latin letters."""
+    first, last = clean_parameter(post.get("first_name", "")), clean_parameter(post.get("last_name", ""))
+    return f"{first} {last}".strip() if f"{first}{last}".isascii() else f"{last}{first}"
+
+
+def parse_open311_post(post: QueryDict, street: Place) -> tuple[Open311Request, LocationMatch]:
+    """Validate a posted service request and return it with how its place was matched.
+
+    Raises
+    ------
+    Wrong
+        400 with everything that is wrong; 404: a service there is not.
+    """
+    service = get_requested_service(clean_parameter(post.get("service_code", "")))
+    wrong: list[str] = []
+    point = _parse_posted_point(post, wrong)
+    address, address_id = clean_parameter(post.get("address_string", "")), clean_parameter(post.get("address_id", ""))
+    if point is None and not address and not address_id and not wrong:
+        wrong.append(_("要说在哪里：lat 和 long，或者 address_string，或者 address_id。"))
+    kept, faults = clean_service_attributes(service, _parse_posted_attributes(post))
+    wrong += faults
+    if wrong:
+        raise Wrong(400, *wrong)
+    place, sure = resolve_location(street, point=point, address=address, address_id=address_id)
+    sent = Open311Request(
+        service_code=service.code,
+        words=post.get("description", ""),
+        place=place,
+        point=point,
+        address=address or address_id,
+        name=_join_posted_name(post),
+        phone=clean_parameter(post.get("phone", "")),
+        email=clean_parameter(post.get("email", "")),
+        media_url=clean_parameter(post.get("media_url", "")),
+        answers=kept,
+        print=compute_request_fingerprint({name: values for name, values in post.lists() if name != "api_key"}),
+    )
+    return sent, sure

@@ -1,0 +1,42 @@
+"""The daily limit of voices for one sender. Workers who record for others have none."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+
+from django import forms
+from django.utils.translation import gettext as _
+
+from mulin.core.access import rate_limits
+from mulin.core.records import idempotency
+from mulin.core.web.pages import Request
+
+DAILY_LIMIT = 30
+DAILY_LIMIT_PER_IP = 300  # a telephone network, or the Wi-Fi of a hall, gives a whole neighbourhood one address
+DAY = timedelta(days=1)
+
+
+def reject_over_daily_limit(request: Request, form: forms.Form, *, now: datetime) -> bool:
+    """Count a submission and, if its sender is over the daily limit, add a form error and return True.
+
+    The typed text stays in the form. The sender is the signed-in person or unit account. For anybody else only
+    the IP address is known, which many share: repeated text is limited early, differing text late.
+    """
+    viewer = request.viewer
+    if viewer.can_somewhere("voice.record"):
+        return False
+    sender, address = viewer.person or viewer.ref, rate_limits.get_client_ip(request)
+    words = "" if sender else form.cleaned_data.get("words") or form.cleaned_data.get("text", "")
+    if not sender and (recording := form.cleaned_data.get("recording")):
+        words += recording.sha256
+    enough = rate_limits.consume_attempt(f"say:{sender or address} {words}", limit=DAILY_LIMIT, window=DAY, now=now)
+    if enough and (
+        sender or rate_limits.consume_attempt(f"say-from:{address}", limit=DAILY_LIMIT_PER_IP, window=DAY, now=now)
+    ):
+        return False
+    if idempotency.is_form_token_used(
+        form.cleaned_data.get("key", "")
+    ):  # sent again for her receipt: it stores nothing
+        return False
+    form.add_error(None, _("今天从这里说的太多了。请明天再说，或者打值班电话，我们替您记。"))
+    return True

@@ -1,0 +1,67 @@
+"""A resident's access log as a PDF in large print."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+from itertools import groupby
+
+from django.http import HttpResponse
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
+
+from mulin.core.access.actor_names import get_access_log_field_labels, get_actor_names_for_subject
+from mulin.core.access.models import Look
+from mulin.core.exports.disclosure import Disclosure
+from mulin.core.exports.pdf_response import render_pdf_response
+from mulin.core.i18n.language import is_english_active
+from mulin.core.people.data_handovers import describe_handover, list_data_handovers
+from mulin.core.people.models import Person
+from mulin.core.people.sensitive_reads import FIELDS
+from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict
+from mulin.core.records.days import to_local_date
+from mulin.engines import typeset
+from mulin.engines.typeset.dates import format_chinese_date, format_english_date
+
+LATELY, MOST = timedelta(days=183), 60
+
+
+def render_access_log_pdf(person: Person, *, now: datetime, complete: bool = True) -> HttpResponse:
+    """Render the last half year of a resident's access log by day, with repeats on one day as one line."""
+    hers = Look.objects.filter(subject=person.uuid, at__gte=now - LATELY)
+    # Looks at marks and the purposes of handovers can tell that she has a mark.
+    rows = list((hers if complete else hers.exclude(field__in=FIELDS)).order_by("-pk")[: MOST * 4])
+    named, told = get_actor_names_for_subject(row.viewer for row in rows), get_access_log_field_labels()
+    blocks: list[typeset.Heading | typeset.Paragraph] = []
+    given = list(list_data_handovers(person).filter(made_at__gte=now - LATELY)[:MOST]) if complete else []
+    if given:
+        said = (f"{to_local_date(row.made_at)} {describe_handover(row)}" for row in given)
+        blocks += [typeset.Heading(_("交给过哪些单位")), *map(typeset.Paragraph, said)]
+    for day, looks in groupby(rows, key=lambda row: to_local_date(row.at)):
+        lines = dict.fromkeys(
+            _("%(who)s看了%(field)s，为了%(purpose)s")
+            % {
+                "who": named.get(row.viewer, _("已经删掉的登录")),
+                "field": told.get(row.field, row.field),
+                "purpose": _(row.purpose),
+            }
+            for row in looks
+        )
+        blocks += [
+            typeset.Heading(format_english_date(day) if is_english_active() else format_chinese_date(day)),
+            *map(typeset.Paragraph, lines),
+        ]
+    if not complete:
+        blocks.insert(0, typeset.Paragraph(_("有关身份证号、登记的情况和对外提供的记录不在这一份里，请社工另外打印。")))
+    if not blocks:
+        blocks = [typeset.Paragraph(_("半年里没有人看过您的资料。"))]
+    home, whole = find_community_of_path(person.place_path), find_subdistrict()
+    piece = typeset.LargePrint(
+        title=_("谁看过%(name)s的资料") % {"name": person.name},
+        blocks=blocks[:MOST],
+        community=home.title if home else _("社区"),
+        phone=choose_duty_phone(home, whole),
+        printed=to_local_date(now),
+        english=is_english_active(),
+    )
+    discloses = Disclosure([person.uuid], "looks", gettext_noop("打印给本人"))
+    return render_pdf_response("large_print", piece, file="looks", place_path=person.place_path, discloses=discloses)

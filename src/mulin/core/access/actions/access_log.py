@@ -1,0 +1,184 @@
+"""The access log: each read of a sensitive field is recorded, and the log is hash-chained hour by hour."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager
+from datetime import UTC, datetime, timedelta
+from uuid import UUID
+
+from django.db import connection, transaction
+from django.db.models import DateTimeField, QuerySet, UUIDField
+
+from mulin import canon
+from mulin.core.access.actions.access_thread import write_access_entries
+from mulin.core.access.models import Look, LookSeal, LookTombstone
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.places.queries import find_subdistrict
+from mulin.core.records.models import Chain
+from mulin.core.records.writing import format_chain_timestamp
+
+CHAIN = "access"
+HOUR = timedelta(hours=1)
+MINIMUM_RETENTION = timedelta(days=184)  # six months, the longest they can be: Cybersecurity Law, article 23
+LOCK = 0x6D756C696E  # of this schema, shared by all who look and taken alone by who seals
+_INSERT = 'INSERT INTO access_look (subject, field, purpose, viewer, "at") VALUES (%s, %s, %s, %s, %s)'
+
+
+def _lock_access_log(*, alone: bool) -> None:
+    """Take the advisory lock that makes sealing wait for access log rows that are being written.
+
+    SQLite has one writer at a time anyway.
+    """
+    if connection.vendor == "postgresql":
+        function = "pg_advisory_xact_lock" if alone else "pg_advisory_xact_lock_shared"
+        with connection.cursor() as cursor:
+            cursor.execute(f"SELECT {function}(hashtextextended(current_schema(), %s))", [LOCK])
+
+
+def write_access_log_rows(*, subjects: Iterable[UUID], field: str, purpose: str, by: Viewer, now: datetime) -> None:
+    """Write one access log row for each person concerned; reading one's own data is not logged.
+
+    Writes no register entry: the access log has a chain of its own. `purpose` is a fixed phrase
+    ("上门前打电话"), never text about the person.
+    """
+    key: UUIDField[UUID, UUID] = UUIDField()
+    shared = field, purpose, by.ref, DateTimeField().get_db_prep_save(now, connection)
+    rows = [(key.get_db_prep_save(subject, connection), *shared) for subject in subjects if str(subject) != by.person]
+    if rows:
+        with transaction.atomic(savepoint=False), connection.cursor() as cursor:
+            _lock_access_log(alone=False)
+            # Not `bulk_create`: on SQLite that sends a query for every 199 rows, and an export may name 50,000.
+            cursor.executemany(_INSERT, rows)
+
+
+@contextmanager
+def log_access(*, subjects: Iterable[UUID], field: str, purpose: str, by: Viewer, now: datetime) -> Iterator[None]:
+    """Log the read of a sensitive field made in this block, if and only if the block succeeds."""
+    with transaction.atomic():
+        write_access_log_rows(subjects=subjects, field=field, purpose=purpose, by=by, now=now)
+        yield
+
+
+def hash_access_log_rows(looks: Iterable[Look]) -> tuple[int, str]:
+    """Return the number of access log rows and the hash over all of them in order."""
+    total, count = hashlib.sha256(), 0
+    for row in looks:
+        line = {
+            "id": row.pk,
+            "subject": str(row.subject),
+            "field": row.field,
+            "purpose": row.purpose,
+            "viewer": row.viewer,
+            "at": format_chain_timestamp(row.at),
+        }
+        total.update(canon.to_canonical_json(line).encode() + b"\n")
+        count += 1
+    return count, total.hexdigest()
+
+
+def build_seal_text(*, seq: int, hour: datetime, last_id: int, count: int, looks: str) -> str:
+    """Return the canonical text that the hash of an access log seal covers."""
+    return canon.to_canonical_json(
+        {"seq": seq, "hour": format_chain_timestamp(hour), "last": last_id, "count": count, "looks": looks}
+    )
+
+
+def truncate_to_hour(at: datetime) -> datetime:
+    """Return the start of the UTC hour that contains a time."""
+    return at.astimezone(UTC).replace(minute=0, second=0, microsecond=0)
+
+
+def seal_access_log_hour(hour: datetime, *, now: datetime) -> LookSeal | None:
+    """Seal the access log up to the end of a past hour; None if there are no rows. Writes no register entry.
+
+    If the hour is already sealed, that seal is returned. Rows written late, or under a clock that ran
+    backwards, go into the next seal: seals follow the order of writing, never the clock.
+    """
+    start = truncate_to_hour(hour)
+    if start + HOUR > now:
+        raise ValueError(f"{start:%Y-%m-%d %H:%M} is not over")
+    with transaction.atomic():
+        _lock_access_log(alone=True)
+        done = LookSeal.objects.filter(hour=start).first()
+        if done is not None:
+            return done
+        before = LookSeal.objects.order_by("-seq").first()
+        rows = Look.objects.filter(pk__gt=before.last_id if before else 0).order_by("pk")
+        later = rows.filter(at__gte=start + HOUR).values_list("pk", flat=True).first()
+        if later is not None:
+            rows = rows.filter(pk__lt=later)
+        last = rows.values_list("pk", flat=True).last()
+        if last is None:
+            return None
+        count, looks = hash_access_log_rows(rows.iterator(chunk_size=2000))
+        Chain.objects.get_or_create(name=CHAIN, defaults={"head": canon.GENESIS})
+        chain = Chain.objects.select_for_update().get(name=CHAIN)
+        seq = chain.seq + 1
+        text = build_seal_text(seq=seq, hour=start, last_id=last, count=count, looks=looks)
+        seal = LookSeal.objects.create(
+            seq=seq,
+            hour=start,
+            last_id=last,
+            count=count,
+            previous=chain.head,
+            hash=canon.compute_chain_hash(chain.head, text),
+        )
+        chain.seq, chain.head = seq, seal.hash
+        chain.save(update_fields=["seq", "head"])
+    return seal
+
+
+def seal_pending_access_log(*, now: datetime) -> list[LookSeal]:
+    """Seal every past hour that has unsealed access log rows; the hourly job, which also catches up."""
+    seals: list[LookSeal] = []
+    while True:
+        before = LookSeal.objects.order_by("-seq").first()
+        first = Look.objects.filter(pk__gt=before.last_id if before else 0).order_by("pk").first()
+        if first is None:
+            return seals
+        hour = truncate_to_hour(first.at)
+        if before:
+            hour = max(hour, before.hour + HOUR)
+        if hour + HOUR > now:
+            return seals
+        seal = seal_access_log_hour(hour, now=now)
+        if seal is None:
+            return seals
+        seals.append(seal)
+
+
+def list_expired_seals(*, now: datetime, days: int) -> QuerySet[LookSeal]:
+    """Return the seals whose access log rows are all older than `days`, from the oldest on without a gap."""
+    young = Look.objects.filter(at__gte=now - timedelta(days=days)).order_by("pk").values_list("pk", flat=True).first()
+    rows = LookSeal.objects.filter(hour__lt=now - timedelta(days=days) - HOUR, tombstone=None)
+    return (rows if young is None else rows.filter(last_id__lt=young)).order_by("seq")
+
+
+def delete_expired_access_log(seals: Sequence[LookSeal], *, now: datetime) -> int:
+    """Delete the access log rows of expired seals, and return how many.
+
+    A tombstone with their hash replaces them, so that the chain of seals still verifies from its start, and
+    a register entry records the deletion. A seal that does not match its rows is left alone, with all later
+    ones: tampered data is evidence.
+    """
+    gone, done = 0, []
+    with transaction.atomic():
+        _lock_access_log(alone=True)
+        for seal in seals:
+            before = LookSeal.objects.filter(seq=seal.seq - 1).values_list("last_id", flat=True).first() or 0
+            rows = Look.objects.filter(pk__gt=before, pk__lte=seal.last_id).order_by("pk")
+            count, looks = hash_access_log_rows(rows.iterator(chunk_size=2000))
+            text = build_seal_text(seq=seal.seq, hour=seal.hour, last_id=seal.last_id, count=count, looks=looks)
+            if canon.compute_chain_hash(seal.previous, text) != seal.hash or now < seal.hour + HOUR + MINIMUM_RETENTION:
+                break
+            LookTombstone.objects.create(seal=seal, first_id=before + 1, last_id=seal.last_id, looks=looks, at=now)
+            rows.delete()
+            gone += count
+            done.append(seal.seq)
+        whole = find_subdistrict()
+        if done and whole is not None:
+            with write_access_entries(whole.path, by=SYSTEM, now=now) as acts:
+                acts.add_entry("looks.expired", **{"from": done[0], "to": done[-1], "count": gone})
+    return gone

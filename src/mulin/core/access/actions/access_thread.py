@@ -1,0 +1,53 @@
+"""The thread on which changes to logins and roles are recorded; its entries hold references only."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from datetime import datetime
+
+from django.db.models import QuerySet
+from django.http import Http404
+
+from mulin.core.access.models import Login, RoleGrant
+from mulin.core.access.refusals import LastSteward
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.places.place_entries import PlaceEntryWriter, write_place_entries
+from mulin.core.records.days import to_local_date
+
+KIND = "access"
+
+
+@contextmanager
+def write_access_entries(path: str, *, by: Viewer, now: datetime) -> Iterator[PlaceEntryWriter]:
+    """Open a transaction for entries on the access thread of the street of `path`; these run one at a time."""
+    root = path.partition("/")[0] + "/"
+    with write_place_entries(root, kind=KIND, title="登录、授权和发卡", by=by, now=now) as acts:
+        yield acts
+
+
+def require_permission_or_system(by: Viewer, verb: str, path: str) -> None:
+    """Raise 404 unless the actor has the permission at the place or is the system (first setup, demo)."""
+    if by.ref != SYSTEM.ref and not by.can(verb, path):
+        raise Http404
+
+
+def require_login_manager(by: Viewer, login: Login) -> None:
+    """Raise 404 unless the actor manages access at a login's home place and wherever it holds a role."""
+    for path in (login.home, *login.role_grants.filter(ended_at=None).values_list("place__path", flat=True)):
+        require_permission_or_system(by, "access.manage", path)
+
+
+def require_remaining_administrator(going: QuerySet[RoleGrant], *, now: datetime) -> None:
+    """Refuse to end these role grants if no active administrator would remain.
+
+    Raises
+    ------
+    LastSteward
+        Nobody would.
+
+    """
+    stewards = RoleGrant.objects.current(to_local_date(now)).filter(role="steward", login__is_active=True)
+    leaving = stewards.filter(pk__in=going.values("pk"))
+    if leaving.exists() and not stewards.exclude(pk__in=leaving.values("pk")).exists():
+        raise LastSteward

@@ -1,0 +1,70 @@
+"""Initial passwords for many logins at once, to be printed, cut apart and handed out."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from django.contrib.auth.hashers import UNUSABLE_PASSWORD_PREFIX, Argon2PasswordHasher, make_password
+from django.db.models import Exists, F, OuterRef, Q, QuerySet
+from django.db.models.functions import Coalesce
+
+from mulin.core.access import tokens
+from mulin.core.access.actions.access_thread import require_login_manager, write_access_entries
+from mulin.core.access.actions.passwords import INITIAL_PASSWORD_LIFETIME
+from mulin.core.access.models import Login, RoleGrant
+from mulin.core.access.refusals import ShownOnce
+from mulin.core.gate import Viewer
+from mulin.core.records.idempotency import claim_form_token
+
+BATCH_SIZE = 200
+NO_PASSWORD = Q(password__startswith=UNUSABLE_PASSWORD_PREFIX)
+
+
+class _FastPasswordHasher(Argon2PasswordHasher):
+    """A low-cost Argon2 hasher for random initial passwords.
+
+    Eighty random bits cannot be guessed however fast the hash is, and at full cost a whole list would outlast
+    its request. The usual hasher verifies these too, because the costs are stored in the hash.
+    """
+
+    time_cost, memory_cost, parallelism = 1, 4096, 1
+
+
+def list_logins_without_password(by: Viewer) -> QuerySet[Login]:
+    """Return the logins the actor manages whose owners have not chosen a password yet, by place.
+
+    A unit's shared login is left out: it signs in by a link.
+    """
+    hers = RoleGrant.objects.filter(by.build_scope_filter("access.manage", "place__path"))
+    beyond = RoleGrant.objects.filter(login=OuterRef("pk"), ended_at=None).exclude(pk__in=hers)
+    rows = Login.objects.filter(NO_PASSWORD | Q(first_until__isnull=False), ~Exists(beyond), is_active=True)
+    rows = rows.exclude(kind=Login.Kind.RESIDENT).exclude(username__startswith="unit-")
+    rows = rows.annotate(at=Coalesce("place__path", "group__place_path")).filter(
+        by.build_scope_filter("access.manage", "at")
+    )
+    return rows.select_related("place", "group").order_by("at", "kind", "pk")
+
+
+def issue_initial_passwords(
+    logins: Sequence[Login], *, by: Viewer, now: datetime, key: str = ""
+) -> list[tuple[Login, str]]:
+    """Issue each login a new initial password, shown once; a password chosen in the meantime is kept."""
+    for login in logins:
+        require_login_manager(by, login)
+    firsts = [tokens.generate_initial_password() for _login in logins]
+    hashes = [make_password(first, hasher=_FastPasswordHasher()) for first in firsts]
+    given: list[tuple[Login, str]] = []
+    if not logins:
+        return given
+    with write_access_entries(logins[0].home, by=by, now=now) as acts:
+        if claim_form_token(key, now=now) is not None:
+            raise ShownOnce
+        for login, first, hashed in zip(logins, firsts, hashes, strict=True):
+            # Matching on the old hash skips a login whose owner chose a password since it was loaded.
+            unchanged = Login.objects.filter(pk=login.pk, password=login.password)
+            login.first_until = now + INITIAL_PASSWORD_LIFETIME
+            if unchanged.update(password=hashed, first_until=login.first_until, epoch=F("epoch") + 1):
+                acts.add_entry("password.first", login=str(login.uuid))
+                given.append((login, first))
+    return given

@@ -1,0 +1,37 @@
+"""Actions on a worker's saved stock phrases. They are private notes, so no register entry is written."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+
+from django.db import transaction
+from django.shortcuts import get_object_or_404
+from django.utils.translation import gettext as _
+
+from mulin.core.access.actor_names import parse_ref_uuids
+from mulin.core.access.models import Login
+from mulin.core.gate import Viewer
+from mulin.core.refusals import require
+
+MOST, LONGEST = 30, 300
+
+
+def _update_saved_phrases(by: Viewer, change: Callable[[list[str]], Iterable[str]]) -> None:
+    with transaction.atomic():
+        login = get_object_or_404(Login.objects.select_for_update(), uuid__in=parse_ref_uuids([by.ref], "login:"))
+        kept = list(dict.fromkeys(change(login.sentences.splitlines())))
+        require(len(kept) <= MOST, _("常用的话最多存 %(most)s 句，这句没有存。请先去掉不用的。") % {"most": MOST})
+        login.sentences = "\n".join(kept)
+        login.save(update_fields=["sentences"])
+
+
+def add_saved_phrase(*, text: str, by: Viewer) -> None:
+    """Add a stock phrase to the worker's list, as one line and without duplicates."""
+    line = " ".join(text.split())
+    require(0 < len(line) <= LONGEST, _("常用的话一句最多 %(most)s 个字，这句没有存。") % {"most": LONGEST})
+    _update_saved_phrases(by, lambda kept: [*kept, line])
+
+
+def delete_saved_phrase(*, text: str, by: Viewer) -> None:
+    """Remove a stock phrase from the worker's list."""
+    _update_saved_phrases(by, lambda kept: [line for line in kept if line != text])

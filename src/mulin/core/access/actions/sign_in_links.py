@@ -1,0 +1,80 @@
+"""One-time sign-in links for the staff of a unit."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from datetime import datetime, timedelta
+
+from django.contrib.auth.hashers import make_password
+from django.utils.translation import gettext as _
+
+from mulin.core.access import tokens
+from mulin.core.access.actions.access_thread import require_permission_or_system, write_access_entries
+from mulin.core.access.models import Login, OneTimeLink
+from mulin.core.access.refusals import BadLogin, LinkSpent, ShownOnce
+from mulin.core.gate import Viewer
+from mulin.core.groups.models import Group
+from mulin.core.records.days import to_local_date
+from mulin.core.records.idempotency import claim_form_token
+
+LINK_LIFETIME = timedelta(hours=72)
+
+
+@dataclass(frozen=True)
+class IssuedLink:
+    """A new one-time sign-in link with its token, which is shown once and not stored."""
+
+    link: OneTimeLink
+    token: str = field(repr=False)
+
+
+def create_unit_link(group: Group, *, by: Viewer, now: datetime, key: str = "") -> IssuedLink:
+    """Create a link with which a unit's staff can sign in once within three days.
+
+    Raises
+    ------
+    BadLogin
+        The group is no unit that answers, or has ended.
+    """
+    require_permission_or_system(by, "card.issue", group.place_path)
+    if not group.answers or (group.ended_on is not None and group.ended_on < to_local_date(now)):
+        raise BadLogin(_("只有正在负责办事的单位才能发登录链接。"))
+    token = tokens.generate_token()
+    with write_access_entries(group.place_path, by=by, now=now) as acts:
+        if claim_form_token(key, now=now) is not None:
+            raise ShownOnce
+        link = OneTimeLink.objects.create(
+            group=group, token_mac=tokens.compute_mac("link", token), made_at=now, expires_at=now + LINK_LIFETIME
+        )
+        acts.add_entry("link.made", link=str(link.uuid), group=str(group.uuid))
+    return IssuedLink(link, token)
+
+
+def redeem_unit_link(link: OneTimeLink | None, *, now: datetime) -> Login:
+    """Use up a one-time link and return the unit's login; only one concurrent use succeeds. Writes no entry.
+
+    Raises
+    ------
+    LinkSpent
+        Used, expired, unknown, or the unit's login is closed.
+
+    """
+    if link is None:
+        raise LinkSpent
+    # One conditional update checks and uses up the link, so only one of two concurrent requests wins.
+    if not OneTimeLink.objects.filter(pk=link.pk, used_at=None, expires_at__gt=now).update(used_at=now):
+        raise LinkSpent
+    group = link.group
+    login, _made = Login.objects.get_or_create(
+        username=f"unit-{group.uuid}",
+        defaults={
+            "display_name": group.name,
+            "kind": Login.Kind.UNIT,
+            "group": group,
+            "password": make_password(None),
+            "created_at": now,
+        },
+    )
+    if not login.is_active:
+        raise LinkSpent
+    return login

@@ -1,0 +1,70 @@
+"""Actions that lend a worker's role to a colleague for the dates of an absence."""
+
+from __future__ import annotations
+
+from datetime import date, datetime, timedelta
+
+from django.http import Http404
+from django.utils.translation import gettext as _
+
+from mulin.core.access.actions.access_thread import write_access_entries
+from mulin.core.access.actions.roles import build_grant_payload
+from mulin.core.access.capabilities import ROLES
+from mulin.core.access.models import Login, RoleGrant
+from mulin.core.access.refusals import BadGrant
+from mulin.core.gate import Viewer
+from mulin.core.records.days import to_local_date
+
+MANAGE = "access.manage"  # who opens logins is replaced by another who was given that role for good
+LONGEST = timedelta(days=60)
+
+
+def can_lend_role(grant: RoleGrant) -> bool:
+    """Return whether a role can be lent to a stand-in: it is not itself lent and does not manage access."""
+    return grant.stands_for_id is None and grant.role in ROLES and MANAGE not in ROLES[grant.role].verbs
+
+
+def _require_holder_or_admin(grant: RoleGrant, by: Viewer) -> None:
+    if by.ref != f"login:{grant.login.uuid}" and not by.can(MANAGE, grant.place.path):
+        raise Http404
+
+
+def appoint_stand_in(
+    *, grant: RoleGrant, login: Login, starts_on: date, ends_on: date, by: Viewer, now: datetime
+) -> RoleGrant:
+    """Lend a role to a colleague between two dates, both inclusive.
+
+    Raises
+    ------
+    BadGrant
+        Days that cannot be, a role that is not handed over, or somebody who has it anyway.
+    """
+    _require_holder_or_admin(grant, by)
+    today = to_local_date(now)
+    if not today <= starts_on <= ends_on <= starts_on + LONGEST:
+        raise BadGrant(_("请写从哪天到哪天：从今天起，最多六十天。"))
+    if grant.ends_on is not None and ends_on > grant.ends_on:
+        raise BadGrant(_("您自己的职权到 %(day)s 为止。") % {"day": grant.ends_on.isoformat()})
+    if not can_lend_role(grant) or login.kind != Login.Kind.STAFF or not login.is_active or login == grant.login:
+        raise BadGrant(_("这项职权不能请这一位代。"))
+    with write_access_entries(grant.place.path, by=by, now=now) as acts:
+        if not RoleGrant.objects.current(today).filter(pk=grant.pk).exists():
+            raise BadGrant(_("这项职权已经收回了。"))
+        theirs = RoleGrant.objects.filter(login=login, role=grant.role, place=grant.place, ended_at=None)
+        if any(row.ends_on is None or row.ends_on >= starts_on for row in theirs.filter(starts_on__lte=ends_on)):
+            raise BadGrant(_("这一位那几天本来就有这项职权。"))
+        row = RoleGrant.objects.create(
+            login=login, role=grant.role, place=grant.place, starts_on=starts_on, ends_on=ends_on, stands_for=grant
+        )
+        acts.add_entry("role.granted", **build_grant_payload(row))
+    return row
+
+
+def end_stand_in(*, grant: RoleGrant, by: Viewer, now: datetime) -> None:
+    """End a stand-in's borrowed role early, from the next request on."""
+    if grant.stands_for is None:
+        raise Http404
+    _require_holder_or_admin(grant.stands_for, by)
+    with write_access_entries(grant.place.path, by=by, now=now) as acts:
+        if RoleGrant.objects.filter(pk=grant.pk, ended_at=None).update(ended_at=now):
+            acts.add_entry("role.ended", grant=str(grant.uuid))

@@ -1,0 +1,83 @@
+"""Public names for the register's actor references: staff, units and programs, but never residents."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from contextlib import suppress
+from uuid import UUID
+
+from django.db.models import QuerySet, Value
+from django.utils.translation import gettext as _
+
+from mulin.core.access.models import ApiKey, Login
+from mulin.core.groups.models import Group
+from mulin.core.i18n.language import choose_localized_name
+
+
+def parse_ref_uuids(refs: Iterable[str], kind: str) -> list[UUID]:
+    """Return the UUIDs of the references that have this prefix, skipping malformed ones."""
+    found = []
+    for ref in refs:
+        if ref.startswith(kind):
+            with suppress(ValueError):
+                found.append(UUID(ref.removeprefix(kind)))
+    return found
+
+
+def _query_staff_and_unit_names(
+    logins: Iterable[UUID], groups: Iterable[UUID]
+) -> QuerySet[Login, tuple[UUID, str, str, str]]:
+    """Return staff and units in one query: uuid, own name (empty for a unit), and the unit's two names."""
+    rows = Login.objects.filter(uuid__in=logins).exclude(kind=Login.Kind.RESIDENT)
+    units = Group.objects.filter(uuid__in=groups).values_list("uuid", Value(""), "name", "name_en")
+    return rows.values_list("uuid", "display_name", "group__name", "group__name_en").union(units, all=True)
+
+
+def get_public_actor_names(refs: Iterable[str]) -> dict[str, str]:
+    """Return public names by actor reference, in two queries at most; residents are left out."""
+    wanted = set(refs)
+    logins, units, keys = (parse_ref_uuids(wanted, kind) for kind in ("login:", "unit:", "key:"))
+    told = {"system": _("系统"), "scrutineer": _("监票人")}
+    for name, shown, *group in _query_staff_and_unit_names(logins, units) if logins or units else ():
+        if shown:
+            told[f"login:{name}"] = f"{choose_localized_name(*group)} · {shown}" if group[0] else shown
+        else:
+            told[f"unit:{name}"] = choose_localized_name(*group)
+    if keys:
+        told |= {row.ref: row.name for row in ApiKey.objects.filter(uuid__in=keys)}
+    return told
+
+
+def get_actor_names_for_subject(refs: Iterable[str]) -> dict[str, str]:
+    """Return actor names for the person whose data was read; helping neighbours are named too."""
+    wanted = set(refs)
+    told = get_public_actor_names(wanted)
+    rest = Login.objects.filter(uuid__in=parse_ref_uuids(wanted - told.keys(), "login:"))
+    return told | {f"login:{name}": shown for name, shown in rest.values_list("uuid", "display_name")}
+
+
+def get_access_log_field_labels() -> dict[str, str]:
+    """Return a plain-language label for each field name in the access log."""
+    return {
+        "phone": _("电话"),
+        "door": _("门牌"),
+        "everything": _("登记的全部资料"),
+        "diary": _("社工日记里写到的"),
+        "care": _("帮扶情况"),
+        "dealings": _("说过的话、走访、帮忙和会议"),
+        "mediation": _("调解卷宗"),
+        "portion": _("集体的份额和分红"),
+        "hours": _("爱心储蓄卡的账"),
+        "looks": _("谁看过的记录"),
+        "name": _("登记的姓名"),
+        "address": _("姓名和住址"),
+        "contact": _("姓名、门牌和电话"),
+        "resident": _("姓名、门牌和出生年份"),
+        "identity": _("身份证号"),
+        "marks": _("登记的情况（如独居、低保）"),
+        "ethnicity": _("民族"),
+        "words": _("反映时说的话"),
+        "loans": _("借的东西"),
+        "login": _("登录名和角色"),
+        "request": _("提过的资料申请"),
+    }

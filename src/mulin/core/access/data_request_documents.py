@@ -1,0 +1,143 @@
+"""Documents for data subject requests: the copy of a person's data as PDF or JSON, and the answer letter."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Sequence
+from datetime import date, datetime
+from typing import Any
+
+from django.http import HttpResponse
+from django.utils.translation import gettext as _
+
+from mulin.core.access.paper import get_letterhead
+from mulin.core.exports.disclosure import Disclosure, mark_as_download
+from mulin.core.exports.pdf_response import needs_large_print
+from mulin.core.i18n.language import is_english_active
+from mulin.core.people.actions.data_requests import FIELDS, Correction
+from mulin.core.people.models import DataRequest, Person
+from mulin.core.people.personal_data import DataCopySection, PersonalDataRow
+from mulin.core.records.days import to_local_date
+from mulin.engines import typeset
+
+ErasureSummary = tuple[Any, int, Sequence[tuple[int, str]]]  # a part, how much of it went, how much stayed and why
+CELL = 1200  # characters of one cell; longer words run on in the next row
+
+
+def _format_date(when: date | datetime | None) -> str:
+    if when is None:
+        return ""
+    return (to_local_date(when) if isinstance(when, datetime) else when).isoformat()
+
+
+def _split_into_table_rows(row: PersonalDataRow) -> Iterator[tuple[str, str, str, str]]:
+    pieces = [row.text[start : start + CELL] for start in range(0, len(row.text), CELL)] or [""]
+    for number, piece in enumerate(pieces):
+        yield (_format_date(row.when), row.what, piece, row.where) if number == 0 else ("", "", piece, "")
+
+
+def build_data_copy_document(person: Person, parts: Sequence[DataCopySection], *, today: date) -> typeset.ListSheet:
+    """Build the printable copy of a person's data: one table, with a heading for each section."""
+    community, phone = get_letterhead(person.place_path)
+    rows: list[tuple[str, str, str, str]] = []
+    for part in parts:
+        rows.append(("", "", f"【{part.holding.title}】", ""))
+        rows += [cells for row in part.rows for cells in _split_into_table_rows(row)]
+    return typeset.ListSheet(
+        title=_("%(name)s的资料副本") % {"name": person.name},
+        community=community,
+        phone=phone,
+        day=today,
+        columns=[
+            typeset.Column(_("日期"), 4),
+            typeset.Column(_("是什么"), 5),
+            typeset.Column(_("内容"), 11),
+            typeset.Column(_("在哪里"), 6),
+        ],
+        rows=rows,
+        intro=[_("这是系统里记着的关于您的全部资料。哪里不对，可以要求改正；不想再留，可以要求删除。")],
+        english=is_english_active(),
+    )
+
+
+def build_answer_letter(row: DataRequest, result: Sequence[ErasureSummary], *, today: date) -> typeset.Letter:
+    """Build the letter that answers a data request: what was done and kept, or why refused and how to appeal."""
+    community, phone = get_letterhead(row.place_path)
+    person = row.person
+    name = person.name if person else _("居民")
+    return typeset.Letter(
+        sender=community,
+        phone=phone,
+        recipient=[name, person.place.title if person else community],
+        day=today,
+        greeting=_("%(name)s：") % {"name": name},
+        subject=_("您的资料申请 %(number)s") % {"number": row.thread.number},
+        paragraphs=list(
+            _list_refusal_paragraphs(row, phone) if row.reason else _list_completion_paragraphs(row, result)
+        ),
+        signature=[community],
+        large=needs_large_print(row.person_id),
+        english=is_english_active(),
+    )
+
+
+def _list_refusal_paragraphs(row: DataRequest, phone: str) -> Iterator[str]:
+    yield _("您在 %(day)s 申请“%(kind)s”，这一次没有同意。理由是：") % {
+        "day": _format_date(row.asked_at),
+        "kind": row.get_kind_display(),
+    }
+    yield row.reason.text if row.reason else ""
+    yield _("您不认可这个理由，可以打电话 %(phone)s 再问，也可以向街道办事处或者网信部门投诉，还可以向法院起诉。") % {
+        "phone": phone
+    }
+
+
+def _list_completion_paragraphs(row: DataRequest, result: Sequence[ErasureSummary]) -> Iterator[str]:
+    yield _("您在 %(asked)s 申请“%(kind)s”，%(answered)s 办好了。") % {
+        "asked": _format_date(row.asked_at),
+        "kind": row.get_kind_display(),
+        "answered": _format_date(row.answered_at),
+    }
+    wrong = Correction.from_request(row)
+    if wrong:
+        yield _("改的是：%(field)s。") % {"field": dict(FIELDS).get(wrong.field, "")}
+    for title, gone, _kept in result:
+        if gone:
+            yield _("%(part)s：删掉了 %(n)s 样。") % {"part": title, "n": gone}
+    for title, _gone, kept in result:
+        for number, why in kept:
+            yield _("%(part)s：留下 %(n)s 样，因为：%(why)s") % {"part": title, "n": number, "why": why}
+    if result:
+        yield _("备份里的那一份过几个星期到期清掉；万一要用旧备份恢复，会照这份申请再删一遍。")
+
+
+def build_data_copy_json_response(
+    person: Person, parts: Sequence[DataCopySection], *, now: datetime, discloses: Disclosure
+) -> HttpResponse:
+    """Return the copy of a person's data as a JSON download, with each row's date, label, text and location."""
+    told = {
+        "person": str(person.uuid),
+        "made_at": now.isoformat(),
+        "parts": [
+            {
+                "name": part.holding.name,
+                "title": str(part.holding.title),
+                "rows": [
+                    {
+                        "when": row.when.isoformat() if row.when else "",
+                        "what": row.what,
+                        "text": row.text,
+                        "where": row.where,
+                        "stays": row.stays,
+                    }
+                    for row in part.rows
+                ],
+            }
+            for part in parts
+        ],
+    }
+    text = json.dumps(told, ensure_ascii=False, indent=1)
+    response = HttpResponse(text, content_type="application/json; charset=utf-8")
+    mark_as_download(response, "my-data.json", discloses=discloses)
+    response["Cache-Control"] = "no-store"
+    return response

@@ -1,0 +1,113 @@
+"""The administrator's pages that list, create and revoke API keys."""
+
+from __future__ import annotations
+
+from uuid import UUID
+
+from django.db.models import F
+from django.http import Http404, HttpResponse
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+from django.views.decorators.cache import never_cache
+
+from mulin.core import gate
+from mulin.core.access import actions
+from mulin.core.access.forms import ApiKeyForm
+from mulin.core.access.models import ApiKey
+from mulin.core.access.views.account_list import build_account_list_link
+from mulin.core.exports.disclosure import NOBODY, render_printout
+from mulin.core.places.models import Place
+from mulin.core.places.queries import find_subdistrict
+from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import (
+    Action,
+    ActionSubject,
+    Cell,
+    Column,
+    Export,
+    Listing,
+    SearchFilter,
+    serve_action,
+    serve_list,
+)
+
+TITLE = gettext_lazy("接口密钥")
+
+
+def _build_revoke_button(key: ApiKey) -> Cell:
+    return Cell() if key.revoked_at else Cell(_("作废"), reverse("access:revoke_key", args=[key.uuid]), style="button")
+
+
+def _describe_key_usage(key: ApiKey) -> Cell:
+    if key.used_at is None:
+        return Cell(_("还没有读取过"), style="soft") if key.scope == ApiKey.Scope.DISTRICT else Cell()
+    return Cell(key.used_at, note=_("来自 %(address)s，累计 %(n)s 次") % {"address": key.used_from, "n": key.uses})
+
+
+COLUMNS = (
+    Column(gettext_lazy("程序"), "name"),
+    Column(gettext_lazy("权限"), lambda key: Cell(key.staff_scope, value=key.get_scope_display())),
+    Column(gettext_lazy("签发日期"), lambda key: to_local_date(key.made_at), sort="made_at"),
+    Column(gettext_lazy("状态"), lambda key: Cell(_("已作废"), style="soft") if key.revoked_at else _("在用")),
+    Column(gettext_lazy("作废日期"), lambda key: key.revoked_at and to_local_date(key.revoked_at)),
+    Column(gettext_lazy("区里最近读取"), _describe_key_usage),
+    Column(gettext_lazy("操作"), _build_revoke_button, exported=False),
+)
+
+
+def _get_street_or_404() -> Place:
+    found = find_subdistrict()
+    if found is None:
+        raise Http404
+    return found
+
+
+@declare_page_access(verb="access.manage", post=True)
+@never_cache
+def list_api_keys(request: Request) -> HttpResponse:
+    """List the API keys, with a form to create one."""
+    viewer = request.viewer
+    whole = _get_street_or_404()
+    if not viewer.can("access.manage", whole.path):
+        raise Http404  # a key opens the whole street, so only who manages all of it
+
+    def make_key(form: ApiKeyForm) -> HttpResponse:
+        made = actions.create_api_key(whole, by=viewer, now=timezone.now(), **form.cleaned_data)
+        return render_printout(request, "access/key_paper.html", {"made": made}, discloses=NOBODY)
+
+    note = _(
+        "密钥只显示这一次，请当面或用安全的办法交给对方。给区里的密钥能读到全街道的件数（含不公开的事项）、"
+        "每日校验码和备份情况，读不到任何人的姓名和诉求内容。"
+    )
+    rows = gate.filter_visible(ApiKey.objects.all(), viewer, "list")
+    listing = Listing(
+        title=TITLE,
+        subtitle=_("外部系统凭密钥代居民提交诉求（Open311），区里凭密钥读取统计数字。读取公开信息不用密钥。"),
+        parent=build_account_list_link(),
+        rows=rows.order_by(F("revoked_at").desc(nulls_first=True), "-pk"),
+        filters=[SearchFilter(_("程序"), ["name"], storable=True)],
+        columns=COLUMNS,
+        export=Export(NOBODY),
+        actions={"new": Action(_("签发密钥"), make_key, ApiKeyForm, note=note, success="", icon="key-round")},
+        primary="new",
+        default_post="new",
+        empty=_("还没有发过密钥"),
+    )
+    return serve_list(request, listing)
+
+
+@declare_page_access(verb="access.manage", post=True)
+def confirm_api_key_revocation(request: Request, key: UUID) -> HttpResponse:
+    """Confirm and revoke an API key."""
+    viewer = request.viewer
+    row = gate.get_visible_or_404(ApiKey.objects.all(), viewer, "read", uuid=key)
+    action = Action(
+        _("作废密钥"),
+        lambda _form: actions.revoke_api_key(row, _get_street_or_404(), by=viewer, now=timezone.now()),
+        note=_("用它的程序立即不能再提交诉求或读取数字，要另发一把新的。这一步不能撤回。"),
+        success=_("密钥已作废，立即生效。"),
+    )
+    return serve_action(request, ActionSubject(title=TITLE, url=reverse("access:keys"), number=row.name), action)

@@ -1,0 +1,68 @@
+"""The page that prints initial passwords for the logins that still need one."""
+
+from __future__ import annotations
+
+from itertools import groupby
+
+from django.contrib import messages
+from django.db.models import Prefetch
+from django.http import HttpResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
+from django.views.decorators.cache import never_cache
+
+from mulin.core.access.actions import initial_passwords as actions
+from mulin.core.access.forms import IdempotentForm
+from mulin.core.access.models import Login, RoleGrant
+from mulin.core.access.table import describe_login_roles, get_workplace_name
+from mulin.core.exports.disclosure import Disclosure, render_printout
+from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import refusal_as_message
+
+
+@declare_page_access(verb="access.manage", post=True)
+@never_cache
+def print_initial_passwords(request: Request) -> HttpResponse:
+    """Print initial passwords for all who have none, or reprint those of one place if lost or expired."""
+    viewer, now, form = request.viewer, timezone.now(), IdempotentForm(request.POST or None)
+    held = RoleGrant.objects.current(to_local_date(now)).select_related("place")
+    rows = list(actions.list_logins_without_password(viewer).prefetch_related(Prefetch("role_grants", held)))
+    new, printed = [row for row in rows if not row.first_until], [row for row in rows if row.first_until]
+    if request.method != "POST":
+        places = [
+            (name, list(some))
+            for name, some in groupby(sorted(printed, key=get_workplace_name), key=get_workplace_name)
+        ]
+        context = {"new": new, "places": places, "form": form, "at_once": actions.BATCH_SIZE, "now": now}
+        context["again"] = IdempotentForm(auto_id="again-%s")
+        return render(request, "access/slips.html", context)
+    again = request.POST.get("again")
+    chosen = [row for row in printed if get_workplace_name(row) == again] if again else new
+    with refusal_as_message(request):
+        if form.is_valid() and chosen:
+            key = form.cleaned_data["key"]
+            given = actions.issue_initial_passwords(chosen[: actions.BATCH_SIZE], by=viewer, now=now, key=key)
+            sheet = [_build_password_slip_context(request, login, first) for login, first in given]
+            discloses = Disclosure([login.uuid for login, _first in given], "login", gettext_noop("打印第一次的密码"))
+            return render_printout(
+                request,
+                "access/slips_sheet.html",
+                {"slips": sheet, "left": len(chosen) - len(given)},
+                discloses=discloses,
+            )
+        messages.warning(request, _("没有要印的了。刚才的没印成，请在下面重印。"))
+    return redirect("access:slips")
+
+
+def _build_password_slip_context(request: Request, login: Login, first: str) -> dict[str, object]:
+    door = request.build_absolute_uri(reverse("access:unit" if login.kind == Login.Kind.UNIT else "access:staff"))
+    return {
+        "login": login,
+        "first": first,
+        "works": describe_login_roles(login) or [get_workplace_name(login)],
+        "door": door,
+    }

@@ -1,0 +1,120 @@
+"""A signed-in resident's own data (我的资料): view, print, withdraw consent, request correction or erasure."""
+
+from __future__ import annotations
+
+from django.contrib import messages
+from django.core.paginator import Paginator
+from django.http import Http404, HttpResponse
+from django.shortcuts import redirect, render
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
+from django.views.decorators.cache import never_cache
+
+from mulin.core.access import data_request_documents, paper
+from mulin.core.exports.disclosure import Disclosure
+from mulin.core.gate import Viewer
+from mulin.core.people import actions, personal_data, queries
+from mulin.core.people.forms import OwnCorrectionForm, OwnErasureForm
+from mulin.core.people.models import Consent, DataRequest, Person
+from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
+
+ROWS = 20
+Kind = DataRequest.Kind
+
+
+def _get_viewer_and_resident(request: Request) -> tuple[Viewer, Person]:
+    viewer = request.viewer
+    rows = Person.objects.select_related("place", "household")
+    person = rows.filter(uuid=viewer.person).first() if viewer.person else None
+    if person is None:
+        raise Http404
+    return viewer, person
+
+
+@declare_page_access(signed_in=True)
+@never_cache
+def show_my_data(request: Request) -> HttpResponse:
+    """Show a resident the categories of data held, their consents and their data requests."""
+    viewer, person = _get_viewer_and_resident(request)
+    context = {
+        "person": person,
+        "parts": personal_data.list_personal_data_stores(),
+        "consents": list(Consent.objects.filter(person=person, withdrawn_at=None).order_by("-pk")[:ROWS]),
+        "requests": list(queries.list_data_requests(viewer).filter(person=person)[:ROWS]),
+    }
+    return render(request, "access/me.html", context)
+
+
+@declare_page_access(signed_in=True)
+@never_cache
+def show_my_data_section(request: Request, name: str) -> HttpResponse:
+    """Show one category of the signed-in resident's data, paginated."""
+    _viewer, person = _get_viewer_and_resident(request)
+    holding = personal_data.find_personal_data_store(name)
+    if holding is None:
+        raise Http404
+    rows = personal_data.build_part(holding, personal_data.list_records_of_person(person)).rows
+    shown = Paginator(rows, ROWS).get_page(request.GET.get("page"))
+    return render(request, "access/my_part.html", {"holding": holding, "page": shown})
+
+
+@declare_page_access(signed_in=True)
+@never_cache
+def download_my_data(request: Request, form: str) -> HttpResponse:
+    """Download all of the signed-in resident's data as PDF or JSON."""
+    _viewer, person = _get_viewer_and_resident(request)
+    parts, now = personal_data.collect_personal_data(person), timezone.now()
+    discloses = Disclosure([person.uuid], "everything", gettext_noop("打印给本人"))
+    if form == "json":
+        return data_request_documents.build_data_copy_json_response(person, parts, now=now, discloses=discloses)
+    piece = data_request_documents.build_data_copy_document(person, parts, today=to_local_date(now))
+    return paper.render_pdf_or_explain("my-data", "list", piece, person.place_path, discloses=discloses)
+
+
+@declare_page_access(signed_in=True, get=False, post=True)
+def withdraw_my_consent(request: Request) -> HttpResponse:
+    """Withdraw one of the signed-in resident's consents with a single click."""
+    viewer, person = _get_viewer_and_resident(request)
+    purpose, subject = request.POST.get("purpose", ""), request.POST.get("subject", "")
+    actions.withdraw_consent(person=person, purpose=purpose, subject=subject, by=viewer, now=timezone.now())
+    messages.success(request, _("收回了，从现在起不再用。"))
+    return redirect("access:me")
+
+
+_FORMS: dict[str, type[OwnCorrectionForm | OwnErasureForm]] = {
+    Kind.CORRECTION: OwnCorrectionForm,
+    Kind.ERASURE: OwnErasureForm,
+}
+
+
+@declare_page_access(signed_in=True, post=True)
+@never_cache
+def request_correction_or_erasure(request: Request, what: str) -> HttpResponse:
+    """Let the signed-in resident request a correction or erasure, and show the deadline for the answer."""
+    viewer, person = _get_viewer_and_resident(request)
+    if what not in _FORMS:
+        raise Http404
+    form = _FORMS[what](request.POST or None)
+    if request.method == "POST" and form.is_valid():
+        with refusal_as_form_error(form):
+            row = actions.create_data_request(
+                person=person,
+                kind=what,
+                proof=DataRequest.Proof.CARD,
+                channel=DataRequest.Channel.CARD,
+                wrong=form.wrong() if isinstance(form, OwnCorrectionForm) else None,
+                note=form.cleaned_data.get("note", ""),
+                key=form.cleaned_data["key"],
+                by=viewer,
+                now=timezone.now(),
+            )
+            said = _("记下了，号码是 %(number)s，%(day)s前给您答复。")
+            messages.success(request, said % {"number": row.thread.number, "day": row.due_on.isoformat()})
+            return redirect("access:me")
+    plan = personal_data.preview_person_erasure(person) if what == Kind.ERASURE else []
+    return render(
+        request, "access/ask.html", {"form": form, "what": what, "plan": plan}, status=get_form_status_code(request)
+    )

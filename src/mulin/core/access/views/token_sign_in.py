@@ -1,0 +1,83 @@
+"""Signing in with a neighbour card or a one-time link.
+
+A token in an address is moved into the session (as its MAC) and the address is cleaned at once, so that it stays in
+no history and no picture of the screen.
+"""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+from django.http import HttpResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.http import urlencode
+from django.views.decorators.cache import never_cache
+from django.views.decorators.debug import sensitive_post_parameters
+
+from mulin.core.access import actions, pending_sign_in, queries, rate_limits, sessions, tokens
+from mulin.core.access.forms import CardSignInForm
+from mulin.core.access.refusals import TooManyTries
+from mulin.core.access.views.sign_in import complete_sign_in
+from mulin.core.refusals import catch_refusal
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
+
+CARD, LINK = "access.card", "access.link"
+TRIES, WINDOW = 30, timedelta(minutes=10)  # wrong ones, of one address: a service centre shares one
+
+
+def _move_token_to_session(request: Request, slot: str, purpose: str, view: str) -> HttpResponse | None:
+    """Move a token from the URL into the session and redirect; an empty token clears it."""
+    if "t" not in request.GET:
+        return None
+    token = request.GET["t"]
+    request.session.pop(slot, None)
+    if token:
+        request.session[slot] = tokens.compute_macs_for_all_keys(purpose, token)
+    onward = pending_sign_in.clean_redirect_url(request, request.GET.get("next", ""))
+    return redirect(reverse(view) + (f"?{urlencode({'next': onward})}" if onward else ""))
+
+
+@declare_page_access(everybody=True, post=True)
+@sensitive_post_parameters("pin", "number")
+@never_cache
+def sign_in_with_card(request: Request) -> HttpResponse:
+    """Show and process the sign-in form for a scanned or typed neighbour card and its PIN."""
+    if (cleaned := _move_token_to_session(request, CARD, "card", "access:card")) is not None:
+        return cleaned
+    macs = request.session.get(CARD)
+    form = CardSignInForm(request.POST or None, read=bool(macs), initial={"next": request.GET.get("next", "")})
+    if form.is_valid():
+        data, now = form.cleaned_data, timezone.now()
+        with refusal_as_form_error(form, "pin"):
+            here = f"card:{rate_limits.get_client_ip(request)}"
+            if not rate_limits.consume_attempt(here, limit=TRIES, window=WINDOW, now=now):
+                raise TooManyTries
+            shown = queries.find_card_by_macs(macs) if macs else queries.find_card_by_number(data["number"])
+            login = actions.sign_in_by_card(shown, pin=data["pin"], now=now)
+            # Only wrong attempts count: everybody at a service centre shares one IP address.
+            rate_limits.refund_attempt(here)
+            response = complete_sign_in(request, login, how=sessions.CARD, onward=data["next"])
+            request.session[sessions.CARD_SHOWN] = shown and str(shown.uuid)
+            return response
+    return render(request, "access/card.html", {"form": form, "read": bool(macs)}, status=get_form_status_code(request))
+
+
+@declare_page_access(everybody=True, post=True)
+@never_cache
+def sign_in_with_link(request: Request) -> HttpResponse:
+    """Sign in with a one-time link; only the POST uses it up, so a link preview does no harm."""
+    if (cleaned := _move_token_to_session(request, LINK, "link", "access:link")) is not None:
+        return cleaned
+    macs = request.session.get(LINK)
+    shown = queries.find_link_by_macs(macs) if macs else None
+    now = timezone.now()
+    with catch_refusal() as tried:
+        if request.method == "POST":
+            login = actions.redeem_unit_link(shown, now=now)
+            return complete_sign_in(request, login, how=sessions.LINK, onward="")
+    fresh = shown is not None and shown.used_at is None and shown.expires_at > now
+    context = {"link": shown if fresh else None, "refusal": tried.why}
+    return render(request, "access/link.html", context, status=get_form_status_code(request))

@@ -1,0 +1,1 @@
+"""Database helpers: a lookup, stable model labels, and coordination between servers."""

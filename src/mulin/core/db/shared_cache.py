@@ -1,0 +1,55 @@
+"""Dropping a cached value in every process of every server, with PostgreSQL's NOTIFY.
+
+Notifications arrive on the connection that a process has anyway, so only a change costs a query. A process without a
+connection misses them, and SQLite has none: there the value expires within its minute.
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from select import select
+from typing import Any
+
+from django.core.cache import cache
+from django.core.signals import request_started
+from django.db import connection, connections
+from django.db.backends.signals import connection_created
+
+from mulin.core.db.servers import supports_multiple_servers
+
+
+def drop_cached_value(key: str) -> None:
+    """Delete a cached value in this process at once, and in the others when the transaction commits."""
+    cache.delete(key)
+    if supports_multiple_servers():
+        with connection.cursor() as cursor:
+            cursor.execute("SELECT pg_notify('mulin_cache', %s)", [key])
+
+
+def listen_for_drops() -> None:
+    """Make this process receive cache invalidations from its next database connection on."""
+    if supports_multiple_servers():
+        connection_created.connect(_listen_on_connection)
+        request_started.connect(apply_pending_invalidations)
+
+
+def _listen_on_connection(connection: Any, **_signal: Any) -> None:
+    if connection is connections["default"]:
+        with suppress(connection.Database.Error):  # a standby refuses
+            connection.connection.execute("LISTEN mulin_cache")
+            # Not `notifies()`: it would take away those of the practices' switches, which have a handler too.
+            connection.connection.add_notify_handler(_on_cache_notification)
+
+
+def _on_cache_notification(notification: Any) -> None:
+    if notification.channel == "mulin_cache":
+        cache.delete(notification.payload)
+
+
+def apply_pending_invalidations(**_signal: Any) -> None:
+    """Delete the cached values that other processes have invalidated since the last call."""
+    opened: Any = connections["default"]
+    if supports_multiple_servers() and opened.connection is not None:
+        with suppress(opened.Database.Error):  # the next query finds out that the connection is gone
+            if select([opened.connection.fileno()], [], [], 0)[0]:
+                opened.connection.execute("SELECT 1")  # handlers run when an answer is read

@@ -1,0 +1,1 @@
+"""Downloads: spreadsheets, PDFs and calendar feeds, and the declaration of whose data they disclose."""

@@ -1,0 +1,108 @@
+"""The shared builder of iCalendar feeds: apps describe events, and revisions are read from the register.
+
+A calendar keeps its old copy of an event unless SEQUENCE has gone up. Here that is the seconds from the opening of the
+event's thread to its last change, plus the number of its entries: two changes in one second are two revisions, and no
+app has to remember to raise anything.
+"""
+
+from __future__ import annotations
+
+import json
+from collections import defaultdict
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass
+from datetime import date, datetime, timedelta
+from typing import NamedTuple
+
+from django.db.models import Count, Max
+from django.http import HttpRequest, HttpResponse
+from icalendar import Calendar, Event
+
+from mulin.core.exports.disclosure import NOBODY, mark_as_download
+from mulin.core.records.models import Entry, Thread
+
+PAST = timedelta(days=92)  # how long an event stays in the calendars that subscribed
+REFRESH = timedelta(hours=6)  # after which a subscriber should ask again
+ROOM_CHANGED = "place_changed"
+CHUNK = 5000  # numbers in one query
+
+
+@dataclass(frozen=True, kw_only=True)
+class FeedEvent:
+    """One calendar event of the thread `number`; cancelled events stay listed so that calendars remove them.
+
+    `uid` tells several dates of one thread apart. `room` is the uuid of the facility whose name stands in `location`.
+    """
+
+    number: str
+    starts: date | datetime
+    summary: str
+    location: str
+    path: str
+    uid: str = ""
+    ends: datetime | None = None
+    description: str = ""
+    cancelled: bool = False
+    room: str = ""
+
+
+class Revision(NamedTuple):
+    """A thread's iCalendar SEQUENCE number, which only grows, and the time of its last change."""
+
+    sequence: int
+    changed_at: datetime
+
+
+def _load_revisions(numbers: Collection[str]) -> dict[str, Revision]:
+    found, wanted = {}, sorted(numbers)
+    for start in range(0, len(wanted), CHUNK):
+        rows = Thread.objects.filter(number__in=wanted[start : start + CHUNK])
+        counted = rows.values_list("number", "opened_at", "changed_at").annotate(Count("entries"), Max("entries__at"))
+        for number, opened_at, changed_at, entries, written_at in counted:
+            last = max(opened_at, changed_at, written_at or changed_at)
+            found[number] = Revision(int((last - opened_at).total_seconds()) + entries, last)
+    return found
+
+
+def _load_room_changes() -> dict[str, list[datetime]]:
+    found = defaultdict(list)
+    for payload, at in Entry.objects.filter(verb=ROOM_CHANGED).values_list("payload", "at"):
+        found[json.loads(payload).get("place", "-")].append(at)
+    return found
+
+
+def _build_ical_event(request: HttpRequest, one: FeedEvent, revision: Revision, room_changes: list[datetime]) -> Event:
+    changed_at = max([revision.changed_at, *room_changes])
+    facts = {
+        "uid": f"{one.uid or one.number}@{request.get_host().partition(':')[0]}",
+        "dtstart": one.starts,
+        "dtend": one.ends,
+        "dtstamp": changed_at,
+        "last-modified": changed_at,
+        "sequence": revision.sequence + len(room_changes),
+        "summary": one.summary,
+        "location": one.location,
+        "description": one.description or None,
+        "url": request.build_absolute_uri(one.path),
+        "status": "CANCELLED" if one.cancelled else "CONFIRMED",
+    }
+    event = Event()
+    for name, value in facts.items():
+        if value is not None:
+            event.add(name, value)
+    return event
+
+
+def serve_calendar_feed(request: HttpRequest, events: Iterable[FeedEvent], *, title: str, file: str) -> HttpResponse:
+    """Return the events as an iCalendar response with the given title and file name."""
+    listed, calendar = list(events), Calendar()
+    head = {"prodid": "-//Mulin//meetings//ZH", "version": "2.0", "method": "PUBLISH"}
+    for name, value in (head | {"name": title, "x-wr-calname": title}).items():
+        calendar.add(name, value)
+    calendar.add("refresh-interval", REFRESH, parameters={"VALUE": "DURATION"})
+    revisions = _load_revisions({one.number for one in listed})
+    rooms = _load_room_changes() if any(one.room for one in listed) else {}
+    for one in listed:
+        calendar.add_component(_build_ical_event(request, one, revisions[one.number], rooms.get(one.room, [])))
+    response = HttpResponse(calendar.to_ical(), content_type="text/calendar; charset=utf-8")
+    return mark_as_download(response, file, discloses=NOBODY, inline=True)

@@ -1,0 +1,43 @@
+"""Downloading a staff list as a spreadsheet: all its rows, as the page filters them, with Chinese headings.
+
+The headings are those that the importer of the same kind of list expects, so a download can be imported.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+
+from django.http import HttpRequest, HttpResponse
+from django.utils import timezone, translation
+from django.utils.functional import Promise
+
+from mulin.core.exports.disclosure import Disclosure, mark_as_download
+from mulin.core.exports.spreadsheets import build_csv, build_xlsx
+from mulin.core.records.days import to_local_date
+
+FILE_FORMATS: dict[str, tuple[str, Callable[[Iterable[Sequence[object]]], bytes]]] = {
+    "xlsx": ("application/vnd.openxmlformats-officedocument.spreadsheetml.sheet", build_xlsx),
+    "csv": ("text/csv; charset=utf-8", build_csv),
+}
+
+
+def build_spreadsheet_response(
+    request: HttpRequest,
+    title: str | Promise,
+    table: Callable[[], Iterable[Sequence[object]]],
+    *,
+    discloses: Disclosure,
+    form: str = "",
+) -> HttpResponse | None:
+    """Return a list as a file if `form` or the URL (`?save=xlsx`) asks for one, otherwise None.
+
+    `table` gives the headings, then the rows. It is evaluated in Chinese, whatever the page's language.
+    """
+    form = form or request.GET.get("save", "")
+    if form not in FILE_FORMATS:
+        return None
+    kind, write = FILE_FORMATS[form]
+    with translation.override("zh-hans"):
+        response = HttpResponse(write(table()), content_type=kind)
+        name = f"{title}-{to_local_date(timezone.now())}.{form}"
+    return mark_as_download(response, name, discloses=discloses)

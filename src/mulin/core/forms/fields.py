@@ -1,0 +1,303 @@
+"""Form fields for the values that `core.parsing` parses, and for the form token.
+
+The browser's own date and time pickers are used. Input that such a control cannot show, because it
+is no valid date or number, is shown in a plain text box beside the error message.
+"""
+
+from __future__ import annotations
+
+import re
+import uuid
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from datetime import datetime, time
+from typing import Any
+
+from django import forms
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.core import parsing
+from mulin.core.forms.readback import ReadbackField
+from mulin.core.parsing import amounts, phones
+from mulin.core.refusals import Refusal
+
+DAWN = time(5)  # a wheel with AM and PM makes it easy to choose an earlier hour by mistake
+_PLAIN_FIGURE = r"[\d,]+(?:\.\d{1,2})? ?"
+_PLAIN_SUM = re.compile(rf"¥? ?{_PLAIN_FIGURE}(?:元|块|yuan)?")
+_PLAIN_AREA = re.compile(rf"{_PLAIN_FIGURE}(?:平方米|平米|平方|平|m2|亩)?")
+_PLAIN_CLOCK = re.compile(r"(?:\d{4}-\d\d?-\d\d?[t ])?\d\d?:\d\d(?::\d\d)?")
+
+
+@contextmanager
+def refusal_as_validation_error(code: str = "invalid") -> Iterator[None]:
+    """Convert a `Refusal` raised in a field's or form's `clean` into a `ValidationError`."""
+    try:
+        yield
+    except Refusal as refusal:
+        raise forms.ValidationError(str(refusal), code=code) from refusal
+
+
+class _TextFallbackWidget(forms.Widget):
+    """A native browser input that becomes a text box when its value could not be parsed."""
+
+    def get_context(self, name: str, value: Any, attrs: dict[str, Any] | None) -> dict[str, Any]:
+        """Return the widget's context, with type "text" if the value is still unparsed text."""
+        context = super().get_context(name, value, attrs)
+        if isinstance(value, str) and value:
+            context["widget"]["type"] = "text"
+        return context
+
+
+class DayInput(_TextFallbackWidget, forms.DateInput):
+    """The browser's native date picker."""
+
+    input_type = "date"
+
+    def __init__(self, attrs: dict[str, Any] | None = None) -> None:
+        super().__init__(attrs, format="%Y-%m-%d")
+
+
+class MomentInput(_TextFallbackWidget, forms.DateTimeInput):
+    """The browser's native date and time picker."""
+
+    input_type = "datetime-local"
+
+    def __init__(self, attrs: dict[str, Any] | None = None) -> None:
+        super().__init__(attrs, format="%Y-%m-%dT%H:%M")
+
+
+class ClockInput(_TextFallbackWidget, forms.TimeInput):
+    """The browser's native picker for hour and minute."""
+
+    input_type = "time"
+
+    def __init__(self, attrs: dict[str, Any] | None = None) -> None:
+        super().__init__(attrs, format="%H:%M")
+
+
+class IntegerInput(_TextFallbackWidget, forms.NumberInput):
+    """The browser's native number input."""
+
+
+class _ParsedField(forms.Field):
+    """A form field whose text is parsed by a function of `core.parsing`."""
+
+    read: Callable[[str], Any]
+
+    def to_python(self, value: Any) -> Any:
+        """Parse the submitted text; a refusal becomes the field's error."""
+        if not isinstance(value, str):
+            return super().to_python(value)
+        if not value.strip():
+            return None
+        with refusal_as_validation_error():
+            return type(self).read(value)
+
+    def prepare_value(self, value: Any) -> Any:
+        """Return the parsed value for the widget, or the text as typed if it cannot be parsed."""
+        try:
+            return super().prepare_value(self.to_python(value) if isinstance(value, str) else value)
+        except forms.ValidationError:
+            return value
+
+
+class PlannedDateMixin(_ParsedField):
+    """Base of date fields, with a `planned` flag for deadlines and meetings.
+
+    The page of a planned date warns of a year whose public holidays are missing.
+    """
+
+    def __init__(self, *, planned: bool = False, **kwargs: Any) -> None:
+        super().__init__(**kwargs)
+        self.planned = planned
+
+
+class DayField(PlannedDateMixin, forms.DateField):
+    """A date field that accepts the ways in which people write a day."""
+
+    widget = DayInput
+    read = staticmethod(parsing.parse_typed_date)
+
+
+class _TimeReadbackField(_ParsedField, ReadbackField):
+    """A field with a time of day, which asks to confirm a time typed in words or a new time before dawn."""
+
+    def clean(self, value: Any) -> Any:
+        """Return the cleaned time, once the user has been shown how it was parsed."""
+        read = super().clean(value)
+        self.require_confirmation(value, read)
+        return read
+
+    def describe(self, text: str, value: time | datetime) -> str:
+        """Return the time in 24-hour form for confirmation, or "" if no confirmation is needed."""
+        at, day = (value.time(), f"{value:%Y-%m-%d} ") if isinstance(value, datetime) else (value, "")
+        if self.doubts_the_night and time() < at < DAWN and self.bound and self.has_changed(self.bound.initial, text):
+            return day + _("凌晨 %(time)s（不是下午）") % {"time": f"{at:%H:%M}"}
+        return "" if at == time() or _PLAIN_CLOCK.fullmatch(parsing.normalize_for_parsing(text)) else f"{day}{at:%H:%M}"
+
+    @property
+    def doubts_the_night(self) -> bool:
+        """Return whether a time before dawn is probably a mistake in this field."""
+        return True
+
+
+class MomentField(PlannedDateMixin, _TimeReadbackField, forms.DateTimeField):
+    """A date and time field that accepts the ways in which people write them."""
+
+    widget = MomentInput
+    read = staticmethod(parsing.parse_typed_datetime)
+
+    @property
+    def doubts_the_night(self) -> bool:
+        """Return whether a time before dawn is suspect: only when the event is planned rather than past."""
+        return self.planned
+
+
+class ClockField(_TimeReadbackField, forms.TimeField):
+    """A time-of-day field that accepts the ways in which people write a time."""
+
+    widget = ClockInput
+    read = staticmethod(parsing.parse_time_of_day)
+
+
+class WholeNumberField(_ParsedField, forms.IntegerField):
+    """An integer field that accepts the ways in which people write a whole number."""
+
+    widget = IntegerInput
+    read = staticmethod(parsing.parse_int)
+
+
+class YearField(WholeNumberField):
+    """A form field for a year of birth."""
+
+    read = staticmethod(parsing.parse_birth_year)
+
+
+class ParsedTextField(ReadbackField, forms.CharField):
+    """A text field whose `read` method parses the value; a refusal becomes the field's error."""
+
+    def __init__(self, *, max_length: int = parsing.LONGEST, empty: Any = None, **kwargs: Any) -> None:
+        super().__init__(max_length=max_length, **kwargs)
+        self.empty = empty
+
+    def read(self, text: str) -> Any:
+        """Parse non-empty text into the field's value."""
+        raise NotImplementedError
+
+    def clean(self, value: Any) -> Any:
+        """Return the parsed value once the user has been shown it, or `empty` if nothing was typed."""
+        text = super().clean(value)
+        if not text:
+            return self.empty
+        with refusal_as_validation_error():
+            read = self.read(text)
+        self.require_confirmation(text, read)
+        return read
+
+
+class _HundredthsField(ParsedTextField):
+    """A quantity field whose cleaned and initial values are in hundredths."""
+
+    def widget_attrs(self, widget: forms.Widget) -> dict[str, Any]:
+        """Keep the browser from offering what was typed into another form."""
+        return {**super().widget_attrs(widget), "autocomplete": "off"}
+
+    def prepare_value(self, value: Any) -> Any:
+        """Format an initial value in hundredths; leave submitted text unchanged."""
+        return amounts.format_hundredths(value) if isinstance(value, int) else value
+
+
+class AmountField(_HundredthsField):
+    """A money field that parses yuan (8,000元, 1.2万) into fen; zero is refused unless `allow_zero`."""
+
+    def __init__(self, *, allow_zero: bool = False, **kwargs: Any) -> None:
+        super().__init__(widget=forms.TextInput(attrs={"inputmode": "decimal"}), **kwargs)
+        self.allow_zero = allow_zero
+
+    def read(self, text: str) -> int:
+        """Parse a typed sum of yuan into fen."""
+        return 0 if self.allow_zero and not parsing.parse_money(text).hundredths else amounts.parse_amount(text)
+
+    def describe(self, text: str, value: int) -> str:
+        """Return the sum in digits for confirmation, or "" if it was typed in plain digits."""
+        return "" if _PLAIN_SUM.fullmatch(parsing.normalize_for_parsing(text)) else amounts.format_amount(value)
+
+
+class AreaField(_HundredthsField):
+    """An area field in hundredths of a square metre; a bare number is in `unit`, or refused if that is empty."""
+
+    def __init__(self, *, unit: str = "平方米", required: bool = False, empty: int | None = 0, **kwargs: Any) -> None:
+        box = forms.TextInput(attrs={"inputmode": "decimal"} if unit else {})
+        super().__init__(required=required, empty=empty, widget=box, **kwargs)
+        self.unit = unit
+
+    def read(self, text: str) -> int:
+        """Parse a typed area into hundredths of a square metre."""
+        try:
+            return parsing.parse_area(text, self.unit).hundredths
+        except Refusal as refusal:
+            if self.unit:
+                raise Refusal(_("请只写平方米数，像 12000.5 这样。")) from refusal
+            raise
+
+    def describe(self, text: str, value: int) -> str:
+        """Return the area in square metres (and mu, if typed so) for confirmation; "" for plain input."""
+        if _PLAIN_AREA.fullmatch(parsing.normalize_for_parsing(text)):
+            return ""
+        figures = {
+            "metres": amounts.format_hundredths(value),
+            "mu": amounts.format_hundredths(round(value / parsing.AREA_UNITS["亩"])),
+        }
+        if parsing.parse_area(text, self.unit).own_unit == "亩":
+            return _("%(metres)s 平方米（%(mu)s 亩）") % figures
+        return _("%(n)s 平方米") % {"n": figures["metres"]}
+
+
+class PhoneField(ParsedTextField):
+    """A telephone field that normalises the number; `autocomplete` is "tel" for the visitor's own number."""
+
+    def __init__(self, *, required: bool = False, autocomplete: str = "off", **kwargs: Any) -> None:
+        box = forms.TextInput(attrs={"inputmode": "tel", "autocomplete": autocomplete})
+        super().__init__(
+            required=required, max_length=40, empty="", **{"label": gettext_lazy("电话"), "widget": box, **kwargs}
+        )
+
+    def read(self, text: str) -> str:
+        """Normalise a telephone number; the field's initial number is accepted even if invalid."""
+        with refusal_as_validation_error("telephone"):
+            return phones.clean_phone_number(text, stored=[self.bound.initial] if self.bound else [])
+
+
+class TokenField(forms.CharField):
+    """A hidden form token, new on each display, so that a repeated submission acts only once."""
+
+    widget = forms.HiddenInput
+
+    def __init__(self, *, max_length: int = 80, **kwargs: Any) -> None:
+        super().__init__(max_length=max_length, initial=lambda: uuid.uuid4().hex, **kwargs)
+
+
+class TokenForm(forms.Form):
+    """A form with a token that the action claims in its transaction, so that it acts only once."""
+
+    key = TokenField(required=False)
+
+    def focus_first_error(self) -> None:
+        """Move the autofocus to the first field with an error, for keyboard users."""
+        wrong = next((name for name in self.fields if name in self.errors), None)
+        if wrong:
+            for field in self.fields.values():
+                field.widget.attrs.pop("autofocus", None)
+            self.fields[wrong].widget.attrs["autofocus"] = True
+
+
+class TickedKeysField(forms.MultipleChoiceField):
+    """Checkboxes whose keys the action validates, because the choices may have changed since the page loaded."""
+
+    widget = forms.CheckboxSelectMultiple
+    LONGEST = 80
+
+    def valid_value(self, value: str) -> bool:
+        """Accept any key of a possible length."""
+        return len(value) <= self.LONGEST

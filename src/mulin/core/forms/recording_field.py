@@ -1,0 +1,81 @@
+"""The form field for a spoken recording: a file input, which `js/recorder.js` turns into a record button."""
+
+from __future__ import annotations
+
+import base64
+from collections.abc import Mapping
+from typing import Any
+
+from django import forms
+from django.utils.translation import gettext_lazy as _
+
+from mulin.core.media import audio_lengths
+from mulin.core.records import attachments, audio
+
+MAX_REDISPLAYED_BYTES = 2 * 2**20  # bytes; a larger recording was chosen as a file, and can be chosen again
+
+
+class RecordingInput(forms.FileInput):
+    """A file input for audio that carries the recording in `<name>_kept` when a form with errors is redisplayed."""
+
+    template_name = "django/forms/widgets/recording.html"
+    kept = b""
+
+    def value_from_datadict(self, data: Mapping[str, Any], files: Any, name: str) -> bytes | None:
+        """Return the bytes of a newly uploaded recording, or else of the one carried over."""
+        if file := files.get(name):
+            file.seek(0)
+            return bytes(file.read(attachments.BYTES + 1))
+        if not (kept := data.get(f"{name}_kept")):
+            return None
+        try:
+            return base64.b64decode(kept)
+        except ValueError:
+            return b""
+
+    def get_context(self, name: str, value: Any, attrs: dict[str, Any] | None) -> dict[str, Any]:
+        """Add the time limit and the carried-over recording to the widget's context."""
+        context = super().get_context(name, value, {"accept": "audio/*", "data-kept": True, **(attrs or {})})
+        kept = base64.b64encode(self.kept).decode() if len(self.kept) <= MAX_REDISPLAYED_BYTES else ""
+        context["widget"] |= {
+            "seconds": audio.MAX_SECONDS,
+            "kept": kept,
+            "kept_type": kept and audio_lengths.detect_audio_type(self.kept),
+        }
+        return context
+
+
+class RecordingField(forms.FileField):
+    """A form field for an optional audio recording, cleaned to a `Sound`."""
+
+    widget = RecordingInput
+
+    def __init__(self, **kwargs: Any) -> None:
+        kwargs.setdefault("label", _("不想打字，就录音"))
+        kwargs.setdefault("help_text", _("最长 60 秒。只有您和社区工作人员听得到，不公开。"))
+        super().__init__(required=False, **kwargs)
+
+    def clean(self, data: Any, initial: Any = None) -> audio.ValidatedRecording | None:  # noqa: ARG002
+        """Return the checked recording; reject a file that is too long, silent or not audio."""
+        if data is None:
+            return None
+        try:
+            checked = audio.validate_recording(data)
+        except audio.BadSound as bad:
+            raise forms.ValidationError(str(bad), code="sound") from bad
+        self.widget.kept = checked.data
+        return checked
+
+
+class TextareaBesideRecording(forms.Textarea):
+    """A textarea without the `required` attribute, because a recording may replace the text."""
+
+    def use_required_attribute(self, initial: Any) -> bool:  # noqa: ARG002
+        """Omit the `required` attribute, leaving the check to the server."""
+        return False
+
+
+def make_text_optional_if_recorded(form: forms.BaseForm, field: str) -> None:
+    """Make a required text field optional if the form was submitted with a recording."""
+    if form.is_bound and form["recording"].data is not None:
+        form.fields[field].required = False

@@ -1,0 +1,73 @@
+"""The people who serve on a community's bodies, and the rule against serving on two of them."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import date
+
+from django.db.models import Q
+from django.utils.translation import gettext as _
+
+from mulin.core.groups.models import Group, GroupKind, Membership, Office
+from mulin.core.people.models import Person
+from mulin.core.places.normalization import build_name_key
+from mulin.core.places.queries import get_community_path
+from mulin.core.refusals import require
+
+INCOMPATIBLE_KINDS: dict[str, str] = {
+    GroupKind.COMMITTEE: GroupKind.SUPERVISORS,
+    GroupKind.SUPERVISORS: GroupKind.COMMITTEE,
+}
+
+
+@dataclass(frozen=True)
+class ServingMember:
+    """A member or office holder of a community body; some are known by name only."""
+
+    person: Person | None
+    name: str
+
+    def is_same_person(self, person: int | None, name: str) -> bool:
+        """Compare by person record if both have one, else by name; bracketed notes count if both have one."""
+        if self.person and person:
+            return self.person.pk == person
+        mine, other = (build_name_key(one).split("(", 1) for one in (self.name, name))
+        return all(a == b for a, b in zip(mine, other, strict=False))
+
+
+def list_serving_members(kind: str, path: str, day: date, until: date | None = None) -> list[ServingMember]:
+    """Return everybody, once each, in a community's groups of a kind on a day, or up to `until`."""
+    where = Q(group__kind=kind, group__place_path__startswith=path, starts_on__lte=until or day)
+    where &= Q(ends_on=None) | Q(ends_on__gte=day)
+    offices = Office.objects.filter(where).select_related("person").order_by("pk")
+    noted = {row.person_id: row.holder_name for row in offices if "（" in row.holder_name}
+    found = [
+        ServingMember(row.person, noted.get(row.person_id, row.person.name))
+        for row in Membership.objects.filter(where).select_related("person").order_by("pk")
+    ]
+    found += [ServingMember(row.person, row.holder_name) for row in offices]
+    members: list[ServingMember] = []
+    for one in found:
+        if not any(other.is_same_person(one.person.pk if one.person else None, one.name) for other in members):
+            members.append(one)
+    return members
+
+
+def require_supervisor_independence(
+    group: Group, person: Person | None, name: str, day: date, until: date | None = None
+) -> None:
+    """Refuse to put a person, or two people of one household, on both a committee and its supervisory body."""
+    if group.kind not in INCOMPATIBLE_KINDS:
+        return
+    for one in list_serving_members(
+        INCOMPATIBLE_KINDS[group.kind], get_community_path(group.place_path), day, until or date.max
+    ):
+        facts = {"name": name, "other": one.name}
+        require(
+            not one.is_same_person(person.pk if person else None, name),
+            _("%(name)s 不能同时在居（村）委会和监督委员会。") % facts,
+        )
+        require(
+            not (person and one.person and person.household_id and person.household_id == one.person.household_id),
+            _("%(name)s 和 %(other)s 是一户：居（村）委会成员的近亲属不能在监督委员会。") % facts,
+        )

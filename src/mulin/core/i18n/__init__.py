@@ -1,0 +1,1 @@
+"""Showing dates and stored Chinese text in the visitor's language."""

@@ -1,0 +1,82 @@
+"""Date formats in the visitor's language, and English translations of names stored in Chinese."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable
+from datetime import date, datetime, time, timedelta
+from typing import Any
+
+from django.core.cache import cache
+from django.db import transaction
+from django.db.models import QuerySet
+from django.utils import dateformat, timezone
+from django.utils.translation import get_language
+
+from mulin.core.db import shared_cache
+
+NAME_CACHE_SECONDS = 60
+LAST_SECOND = time(23, 59, 59)
+
+
+def is_english_active() -> bool:
+    """Return whether the active language is English rather than Chinese."""
+    return (get_language() or "").startswith("en")
+
+
+def to_local_time(moment: datetime) -> datetime:
+    """Convert a datetime to Shanghai time; Mulin activates no other zone, and looking up the active one is slow."""
+    return moment.astimezone(timezone.get_default_timezone())
+
+
+def format_short_date(day: date, seen_from: date | None = None) -> str:
+    """Format a date like 11月24日, with the year if it differs from that of `seen_from` (default: today)."""
+    same = day.year == (seen_from or to_local_time(timezone.now())).year
+    if is_english_active():
+        return dateformat.format(day, "j M" if same else "j M Y")
+    return f"{day.month}月{day.day}日" if same else f"{day.year}年{day.month}月{day.day}日"
+
+
+def format_deadline(end: date | datetime | None) -> str:
+    """Format a deadline as its last day, adding the time only if it expires before that day ends."""
+    if not isinstance(end, datetime):
+        return format_short_date(end) if end else ""
+    here = to_local_time(end)
+    # A deadline at midnight leaves no time on that day, so the day before is its last.
+    if here.time() == time.min:
+        return format_short_date(here.date() - timedelta(days=1))
+    if here.time() >= LAST_SECOND:
+        return format_short_date(here.date())
+    return f"{format_short_date(here.date())} {here:%H:%M}"
+
+
+def choose_localized_name(name: str, english: str) -> str:
+    """Return the English name if English is active and there is one, otherwise the Chinese name."""
+    return (english if is_english_active() else "") or name
+
+
+class NameTranslator:
+    """A cached translator of rows' Chinese names, as copied into the register and other columns.
+
+    A name stays as written if it has no English, or if two rows of that name differ in English.
+    """
+
+    def __init__(self, key: str, rows: Callable[[], QuerySet[Any, Any]]) -> None:
+        self.key, self.rows = key, rows
+
+    def translate_name(self, name: str) -> str:
+        """Return a name in the active language; English names are loaded together at most once a minute."""
+        if not is_english_active():
+            return name
+        known: dict[str, str] | None = cache.get(self.key)
+        if known is None:
+            found = defaultdict(set)
+            for chinese, english in self.rows().exclude(name_en="").values_list("name", "name_en"):
+                found[chinese].add(english)
+            known = {chinese: several.pop() for chinese, several in found.items() if len(several) == 1}
+            cache.set(self.key, known, NAME_CACHE_SECONDS)
+        return known.get(name, name)
+
+    def changed(self) -> None:
+        """Drop the cached translations when the transaction commits."""
+        transaction.on_commit(lambda: shared_cache.drop_cached_value(self.key))

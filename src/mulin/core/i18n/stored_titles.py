@@ -1,0 +1,77 @@
+"""Translating titles and phrases that Mulin itself stored in Chinese.
+
+They appear in the register and on paper, so they are stored in Chinese alone. A page recognises them
+by their pattern; what people typed into their placeholders stays as it is.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+from datetime import date
+
+from django.utils.translation import gettext, gettext_noop
+
+from mulin.core.i18n.language import format_short_date, is_english_active
+from mulin.core.registry import Registry
+
+FIXED_PHRASES = frozenset(
+    {
+        gettext_noop("联名提议开会"),
+        gettext_noop("给代表会议的授权"),
+        gettext_noop("民主评议结果"),
+        gettext_noop("选举新一届居委会"),
+        gettext_noop("会场票箱"),
+        gettext_noop("协调会"),
+    }
+)
+PHRASE_TEMPLATES = (
+    gettext_noop("%(name)s的账（%(first)s至%(last)s）"),
+    gettext_noop("%(name)s的成员名单"),
+    gettext_noop("%(name)s的合同"),
+    gettext_noop("%(name)s：资产和收益"),
+    gettext_noop("%(name)s，%(first)s起的租金"),
+    gettext_noop("%(name)s，%(first)s起的租金，由%(payer)s代交"),
+    gettext_noop("%(group)s换届选举"),
+    gettext_noop("商议：%(name)s"),
+)
+DAYS = {"first": r"\d{4}年\d\d?月\d\d?日", "last": r"\d\d?月\d\d?日"}  # the last day is of the first one's year
+BLANK = re.compile(r"%\\\((\w+)\\\)s")
+PATTERNS = {
+    form: re.compile(BLANK.sub(lambda blank: f"(?P<{blank[1]}>{DAYS.get(blank[1], '.+')})", re.escape(form)))
+    for form in PHRASE_TEMPLATES
+}
+_phrases: Registry[str, str] = Registry()
+
+
+def register(*phrases: str) -> None:
+    """Register Chinese phrases that an app stores; each is marked with `gettext_noop` where it is defined."""
+    for phrase in phrases:
+        _phrases.add(phrase, phrase)
+
+
+def _format_date_placeholders(blanks: dict[str, str]) -> dict[str, str]:
+    if "first" not in blanks:
+        return {}
+    first, last = ([int(n) for n in re.findall(r"\d+", blanks.get(name, ""))] for name in DAYS)
+    return {"first": format_short_date(date(*first))} | (
+        {"last": format_short_date(date(first[0], *last))} if last else {}
+    )
+
+
+def translate_stored_text(text: str, named: Callable[[str], str] = str) -> str:
+    """Translate a stored text that Mulin composed, leaving others as they are; `named` translates names in it."""
+    if not text or not is_english_active():
+        return text
+    if text in FIXED_PHRASES or text in _phrases:
+        return gettext(text)
+    for form, pattern in PATTERNS.items():
+        if found := pattern.fullmatch(str(text)):
+            blanks = found.groupdict()
+            try:
+                return gettext(form) % (
+                    {name: named(words) for name, words in blanks.items()} | _format_date_placeholders(blanks)
+                )
+            except ValueError:  # no such day: somebody typed it
+                break
+    return text

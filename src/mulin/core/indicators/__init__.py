@@ -1,0 +1,1 @@
+"""The monthly indicators of the "four distances": computing, storing and reading them."""

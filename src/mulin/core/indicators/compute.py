@@ -1,0 +1,233 @@
+"""Computing and storing the monthly indicators (the "four distances"), with a digest in the register.
+
+Stored rows never change. When a recount differs, its rows are added as the next `turn`, and both
+are shown.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections import Counter, defaultdict
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from datetime import date, datetime
+from itertools import groupby
+from statistics import median_high
+
+from django.db.models import Max
+from django.utils.translation import gettext_lazy as _
+
+from mulin import canon
+from mulin.core import jobs
+from mulin.core.gate import SYSTEM
+from mulin.core.jobs.work import JobRun
+from mulin.core.people import participation
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.place_entries import write_place_entries
+from mulin.core.places.queries import find_subdistrict, get_community_path
+from mulin.core.records import checks, entry_text, indicator_definitions
+from mulin.core.records.checks import Finding
+from mulin.core.records.days import to_local_date
+from mulin.core.records.indicator_definitions import (
+    Aggregation,
+    IndicatorDefinition,
+    MonthRange,
+    Observation,
+    last_day_of_month,
+    shift_month,
+)
+from mulin.core.records.models import Entry, Measured
+from mulin.engines import sample
+
+KIND = JOB = "distances"
+RESIDENTS = "residents"  # kept beside the figures: it tells a place that is too small, or that was split
+VILLAGE = "village"
+ENTRY_TEXTS = {"month_kept": _("记下了上个月的四个距离"), "month_recounted": _("记录后来改过，上个月的数重数了一遍")}
+COLUMNS = [one.attname for one in Measured._meta.fields if one.name not in {"id", "counted_at"}]  # noqa: SLF001
+MOST_MONTHS = 12  # that are made up for after the machine was off
+Cases = list[tuple[Observation, int]]  # each with how often it occurs
+
+
+def _aggregate_cases(cases: Cases, shape: Aggregation) -> dict[str, int | None]:
+    counted = [(case, times) for case, times in cases if case.good is not None]
+    noted = [(case, times) for case, times in counted if case.noted]
+    found: dict[str, int | None] = {
+        "n": sum(times for _case, times in counted),
+        "good": 0 if shape is Aggregation.MEDIAN else sum(times for case, times in counted if case.good),
+        "silent": sum(times for case, times in cases if case.silent),
+        "noted": sum(times for _case, times in noted),
+        "noted_good": sum(times for case, times in noted if case.good),
+        "rushed": sum(times for case, times in counted if case.rushed),
+    }
+    each = (case for case, times in counted for _turn in range(times))
+    if counted and shape is Aggregation.MEDIAN:
+        found["value"] = median_high(case.good or 0 for case in each)
+    elif counted and shape is Aggregation.ASKED:
+        weights, chosen, unseen = zip(*((one.weight, bool(one.good), one.unseen) for one in each), strict=True)
+        share = sample.share(weights, chosen, unseen)
+        found["value"] = (share.permille + 5) // 10
+        found |= {"low": share.low // 10, "high": -(-share.high // 10)} if share.sure else {}
+    return found
+
+
+def _group_cases_by_place(cases: Iterable[Observation], top: str, estates: dict[str, str]) -> dict[str, Cases]:
+    """Group cases under the sub-district, their community, their kind of estate and their groups."""
+    found: dict[str, Cases] = defaultdict(list, {top: []})
+    alike: dict[tuple[str, ...], Cases] = defaultdict(list)
+    for case, times in Counter(cases).items():
+        alike["/".join(case.path.split("/", 3)[:3]).rstrip("/") + "/", *case.groups].append((case, times))
+    for (compound, *groups), some in alike.items():
+        home = get_community_path(compound)
+        for place in {top, home, estates.get(home) or estates.get(compound) or top, *groups}:
+            found[place] += some
+    return found
+
+
+def compute_monthly_indicators(
+    month: date, top: str, between: Callable[[int], None] = lambda _done: None
+) -> list[Measured]:
+    """Return a month's indicator rows, unsaved, from the current records; `between` receives the progress."""
+    estates = dict(Place.objects.exclude(estate="").values_list("path", "estate"))
+    estates |= dict.fromkeys(Place.objects.filter(kind=Kind.VILLAGE).values_list("path", flat=True), VILLAGE)
+    whole = MonthRange(month, last_day_of_month(month))
+    living = _group_cases_by_place(participation.count_residents_by_compound(whole), top, {})
+    rows = [
+        Measured(month=month, key=RESIDENTS, place=place, first=month, last=whole.last, n=sum(dict(cases).values()))
+        for place, cases in living.items()
+    ]
+    for done, one in enumerate(indicator_definitions.list_indicators_in_force(month), 1):
+        span = MonthRange(shift_month(month, 1 - one.months), whole.last, memo=whole.memo)
+        if about := one.about(span) if one.about else ("", span.first, span.last):
+            same = dict(zip(("number", "first", "last"), about, strict=True))
+            places = _group_cases_by_place(one.count(span), top, {} if one.shape is Aggregation.ASKED else estates)
+            rows += [
+                Measured(
+                    month=month,
+                    key=one.key,
+                    version=one.version,
+                    place=place,
+                    **same,
+                    **_aggregate_cases(cases, one.shape),
+                )
+                for place, cases in places.items()
+            ]
+        between(done)
+    return rows
+
+
+def _compute_digest(rows: Iterable[Measured]) -> str:
+    lines = sorted([str(getattr(row, name)) for name in COLUMNS] for row in rows)
+    return hashlib.sha256(canon.encode_json_unchecked(lines).encode()).hexdigest()
+
+
+def _store_indicator_rows(rows: Sequence[Measured], top: str, turn: int, now: datetime) -> None:
+    month = rows[0].month
+    with write_place_entries(top, kind=KIND, title="四个距离，每月的数", by=SYSTEM, now=now) as acts:
+        if Measured.objects.filter(month=month, turn=turn).exists():  # another worker was faster
+            return
+        for row in rows:
+            row.turn, row.counted_at = turn, now
+        Measured.objects.bulk_create(rows)
+        acts.add_entry(
+            "month_recounted" if turn else "month_kept", month=str(month), turn=turn, digest=_compute_digest(rows)
+        )
+
+
+def find_latest_stored_month(today: date) -> date | None:
+    """Return the latest past month with stored indicators, or None."""
+    found: date | None = Measured.objects.filter(month__lt=shift_month(today, 0)).aggregate(last=Max("month"))["last"]
+    return found
+
+
+def _index_visible_values(rows: Iterable[Measured]) -> dict[str, dict[str, tuple[int, int, int | None]]]:
+    """Return the values that readers see, by indicator and place, taking the latest recount of each."""
+    found = {}
+    for (key, _turn), some in groupby(
+        sorted(rows, key=lambda row: (row.key, row.turn)), lambda row: (row.key, row.turn)
+    ):
+        found[key] = {row.place: (row.good, row.n, row.value) for row in some if row.n}
+    unlike = {
+        RESIDENTS,
+        *(one.key for one in indicator_definitions.list_indicators_in_force(date.max) if not one.recounted),
+    }
+    return {key: cells for key, cells in found.items() if key not in unlike}
+
+
+def _has_erasure_since(at: datetime) -> bool:
+    return Entry.objects.filter(verb="rights.erased", at__gt=at).exists()
+
+
+def store_monthly_indicators(*, now: datetime, between: Callable[[int], None] = lambda _done: None) -> None:
+    """Store the indicators of every ended month not yet stored; if there is none, recount the last month."""
+    top, wanted, last = (
+        find_subdistrict(),
+        shift_month(to_local_date(now), -1),
+        find_latest_stored_month(to_local_date(now)),
+    )
+    if top is None or not Entry.objects.filter(at__lt=MonthRange(wanted, last_day_of_month(wanted)).end).exists():
+        return
+    if last != wanted:
+        for month in (shift_month(wanted, -back) for back in reversed(range(MOST_MONTHS if last else 1))):
+            if last is None or month > last:
+                _store_indicator_rows(compute_monthly_indicators(month, top.path, between), top.path, 0, now)
+        return
+    kept = list(Measured.objects.filter(month=wanted).order_by("turn"))
+    before, counted = _index_visible_values(kept), compute_monthly_indicators(wanted, top.path, between)
+    versions = {(row.key, row.version) for row in kept}
+    changed = {key for key, cells in _index_visible_values(counted).items() if before.get(key, cells) != cells}
+    if rows := [row for row in counted if row.key in changed and (row.key, row.version) in versions]:
+        erased = _has_erasure_since(kept[0].counted_at)
+        for row in rows:
+            row.erased = erased
+        _store_indicator_rows(rows, top.path, kept[-1].turn + 1, now)
+
+
+def _run_indicator_job(work: JobRun) -> None:
+    """Run the nightly indicator job without locks; each step renews the lease and lets the worker stop."""
+    size = len(indicator_definitions.list_indicators_in_force(to_local_date(work.now())))
+
+    def between(done: int) -> None:
+        with work.step(done=done, size=size):
+            pass
+
+    store_monthly_indicators(now=work.now(), between=between)
+
+
+def _verify_stored_digests() -> Iterator[int | Finding]:
+    """Verify that the stored indicator rows match their digests in the register."""
+    said = map(json.loads, Entry.objects.filter(verb__in=ENTRY_TEXTS).values_list("payload", flat=True))
+    digests = {(one["month"], one["turn"]): one["digest"] for one in said}
+    rows = Measured.objects.order_by("month", "turn").iterator()
+    for (month, turn), some in groupby(rows, lambda row: (str(row.month), row.turn)):
+        listed = list(some)
+        if digests.pop((month, turn), "") != _compute_digest(listed):
+            yield Finding(month[:7], f"{month[:7]} 记下的四个距离和台账对不上")
+        yield len(listed)
+    for month, _turn in digests:
+        yield Finding(month[:7], f"{month[:7]} 记下的四个距离不见了")
+
+
+def list_recount_differences(now: datetime) -> Iterator[Finding]:
+    """Yield last month's stored indicators that a recount changes; corrected records make this normal."""
+    top, month = find_subdistrict(), find_latest_stored_month(to_local_date(now))
+    if top is None or month is None:
+        return
+    kept = list(Measured.objects.filter(month=month, turn=0))
+    titles: dict[str, IndicatorDefinition] = {
+        one.key: one for one in indicator_definitions.list_indicators_in_force(month)
+    }
+    why = "那以后有人依法删除了自己的信息，或者记录改过" if _has_erasure_since(kept[0].counted_at) else "那以后记录改过"
+    counted = _index_visible_values(compute_monthly_indicators(month, top.path))
+    for key, was in _index_visible_values(kept).items():
+        for place in sorted({*was, *counted[key]} if key in counted else ()):
+            pair = [cells.get(place, (0, 0, None)) for cells in (was, counted[key])]
+            if pair[0] != pair[1]:
+                then, since = (f"{good}/{n}" if value is None else f"{value}（{n} 个）" for good, n, value in pair)
+                yield Finding(f"{month:%Y-%m} {place}", f"{titles[key].title}：记下的是 {then}，重数是 {since}；{why}")
+
+
+def register_indicator_job() -> None:
+    """Register the nightly indicator job, its integrity check and its register entry texts."""
+    jobs.register(JOB, _run_indicator_job, title=_("每夜数四个距离"))
+    checks.register(checks.Check("四个距离", Measured.objects.count, _verify_stored_digests))
+    entry_text.register((KIND,), lambda line: (str(ENTRY_TEXTS[line.verb]), ""))

@@ -1,0 +1,98 @@
+"""Queueing and retrying background jobs, and deleting old ones."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+from typing import Any
+
+from django.db import IntegrityError, transaction
+from django.db.models import Q
+from django.utils.translation import get_language
+from django.utils.translation import gettext as _
+
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.jobs import payloads
+from mulin.core.jobs.kinds import find_job_type
+from mulin.core.jobs.models import Job, State
+from mulin.core.refusals import Refusal
+
+FINISHED_JOB_RETENTION = timedelta(days=90)
+MAX_LEAD_TIME = timedelta(days=1)  # no job is asked for, and no lease given, further ahead
+GRACE = timedelta(minutes=5)
+
+
+def enqueue_job(
+    kind: str,
+    *,
+    by: Viewer,
+    now: datetime,
+    key: str = "",
+    facts: dict[str, Any] | None = None,
+    at: datetime | None = None,
+) -> Job:
+    """Insert a job row in the caller's transaction, so that a rollback also cancels the job.
+
+    The same key twice gives the same job, whatever became of it. `at` is the earliest moment to begin, within a day.
+
+    Raises
+    ------
+    LookupError
+        Nobody can do this kind.
+    ValueError
+        The facts hold words.
+    """
+    if find_job_type(kind) is None:
+        raise LookupError(f"no kind of job is called {kind}")
+    row = Job(
+        kind=kind,
+        key=key or None,
+        asked_by=by.ref,
+        language=get_language() or "",
+        facts=payloads.serialize_job_data(facts or {}),
+        asked_at=now,
+        due_at=at or now,
+    )
+    if not key:
+        row.save(force_insert=True)
+        return row
+    known = Job.objects.filter(key=key).first()
+    if known is not None:
+        return known
+    try:
+        with transaction.atomic():
+            row.save(force_insert=True)
+    except IntegrityError:  # another asked with this key in the meantime
+        return Job.objects.get(key=key)
+    return row
+
+
+def retry_failed_job(job: Job, *, by: Viewer, now: datetime) -> None:
+    """Queue a failed job again, to resume after its last finished step."""
+    gate.require_permission(by, "retry", job)
+    fresh = {"failures": 0, "lost": 0, "failure": "", "refused": False, "ended_at": None}
+    if not Job.objects.filter(pk=job.pk, state=State.FAILED).update(state=State.WAITING, due_at=now, **fresh):
+        raise Refusal(_("这件事不用再来一次：它在做，或者已经做好了。"))
+
+
+def reset_far_future_jobs(*, now: datetime) -> int:
+    """Reschedule jobs that a clock running far ahead has postponed, and return how many.
+
+    Once the clock is right they would wait for the day it showed: those it made due, and those whose worker
+    was killed under a lease of that day. A live worker writes a new lease with its next step.
+    """
+    late = now + MAX_LEAD_TIME
+    if not Job.objects.filter(Q(due_at__gt=late) | Q(lease_until__gt=late)).exists():
+        return 0
+    due = Job.objects.filter(state=State.WAITING, due_at__gt=late).update(due_at=now)
+    return due + Job.objects.filter(state=State.RUNNING, lease_until__gt=late).update(lease_until=now + GRACE)
+
+
+def delete_old_jobs(*, now: datetime) -> int:
+    """Delete jobs that ended more than 90 days ago, and return how many."""
+    if not Job.objects.filter(ended_at__lt=now - FINISHED_JOB_RETENTION).exists():
+        return 0
+    gone, _each = Job.objects.filter(
+        state__in=[State.DONE, State.FAILED], ended_at__lt=now - FINISHED_JOB_RETENTION
+    ).delete()
+    return gone

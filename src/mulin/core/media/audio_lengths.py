@@ -1,0 +1,127 @@
+"""The format and length of a sound file, read from its bytes without decoding it."""
+
+from __future__ import annotations
+
+import struct
+from collections.abc import Callable
+
+from mulin.core.media import formats
+
+_AMR_BYTES = (13, 14, 16, 18, 20, 21, 27, 32, 6, 1, 1, 1, 1, 1, 1, 1)  # of a frame of 20 ms, by its mode (RFC 4867)
+_AMR_WB_BYTES = (18, 24, 33, 37, 41, 47, 51, 59, 61, 6, 1, 1, 1, 1, 1, 1)
+_AAC_RATES = (96000, 88200, 64000, 48000, 44100, 32000, 24000, 22050, 16000, 12000, 11025, 8000, 7350)
+_MP3_KBITS = (0, 32, 40, 48, 56, 64, 80, 96, 112, 128, 160, 192, 224, 256, 320)
+_MP3_LOW_KBITS = (0, 8, 16, 24, 32, 40, 48, 56, 64, 80, 96, 112, 128, 144, 160)  # MPEG-2 and 2.5
+_CLUSTER = b"\x1fC\xb6u"
+
+
+def detect_audio_type(data: bytes) -> str:
+    """Return the content type of a file that may hold audio, or "" for any other file.
+
+    >>> detect_audio_type(b"#!AMR and so on"), detect_audio_type(b"%PDF-1.7")
+    ('audio/amr', '')
+    """
+    known = {formats.MP4: "audio/mp4", formats.MP3: "audio/mpeg"}.get(formats.detect_container_format(data[:16]))
+    if known:
+        return known
+    if data.startswith(b"RIFF") and data[8:12] == b"WAVE":
+        return "audio/wav"
+    starts = {
+        b"\x1aE\xdf\xa3": "audio/webm",
+        b"OggS": "audio/ogg",
+        b"#!AMR": "audio/amr",
+        b"\xff\xf1": "audio/aac",
+        b"\xff\xf9": "audio/aac",
+    }
+    return next((name for start, name in starts.items() if data.startswith(start)), "")
+
+
+def _read_big_endian_int(data: bytes, start: int, size: int = 4) -> int:
+    return int.from_bytes(data[start : start + size])
+
+
+def _measure_wav_seconds(data: bytes) -> float:
+    (per_second,) = struct.unpack_from("<I", data, data.index(b"fmt ") + 16)
+    start = data.index(b"data") + 8
+    (size,) = struct.unpack_from("<I", data, start - 4)
+    return float(min(size, len(data) - start) / per_second)
+
+
+def _measure_amr_seconds(data: bytes) -> float:
+    sizes = _AMR_WB_BYTES if data.startswith(b"#!AMR-WB") else _AMR_BYTES
+    at, frames = data.index(b"\n") + 1, 0
+    while at < len(data):
+        at += sizes[data[at] >> 3 & 15]
+        frames += 1
+    return frames / 50
+
+
+def _measure_mp4_seconds(data: bytes) -> float:
+    at = data.index(b"mdhd")
+    wide = data[at + 4] == 1
+    per_second = _read_big_endian_int(data, at + (24 if wide else 16))
+    length = _read_big_endian_int(data, at + 28, 8) if wide else _read_big_endian_int(data, at + 20)
+    if b"mvex" in data and (at := data.rfind(b"tfdt")) > 0:  # Safari writes fragments: where the last one begins
+        length = _read_big_endian_int(data, at + 8, 8 if data[at + 4] else 4)
+    return length / per_second
+
+
+def _measure_ogg_seconds(data: bytes) -> float:
+    (samples,) = struct.unpack_from("<q", data, data.rindex(b"OggS\0") + 6)
+    rate = 48000 if b"OpusHead" in data[:100] else struct.unpack_from("<I", data, data.index(b"\x01vorbis") + 12)[0]
+    return float(samples / rate)
+
+
+def _measure_webm_seconds(data: bytes) -> float:
+    head = data[: data.index(_CLUSTER)]
+    for mark, form in ((b"D\x89\x88", ">d"), (b"D\x89\x84", ">f")):
+        if mark in head and (length := struct.unpack_from(form, head, head.index(mark) + 3)[0]) > 0:
+            return float(length / 1000)
+    at = data.rindex(_CLUSTER) + 4  # Chrome writes no duration: where the last cluster begins
+    at += 9 - data[at].bit_length()
+    return _read_big_endian_int(data, at + 2, data[at + 1] & 7) / 1000 if data[at] == 0xE7 else 0
+
+
+def _measure_aac_seconds(data: bytes) -> float:
+    at = frames = 0
+    while data[at : at + 1] == b"\xff" and (size := _read_big_endian_int(data, at + 3, 3) >> 5 & 0x1FFF):
+        at += size
+        frames += 1
+    return frames * 1024 / _AAC_RATES[data[2] >> 2 & 15]
+
+
+def _measure_mp3_seconds(data: bytes) -> float:
+    at = 10 + sum(byte << 7 * (3 - n) for n, byte in enumerate(data[6:10])) if data.startswith(b"ID3") else 0
+    seconds = 0.0
+    while at + 4 < len(data) and data[at] == 0xFF and 0 < data[at + 2] >> 4 < 15:
+        version, flags = data[at + 1] >> 3 & 3, data[at + 2]
+        rate = (44100, 48000, 32000)[flags >> 2 & 3] // (4, 4, 2, 1)[version]
+        samples, kbits = (1152, _MP3_KBITS) if version == 3 else (576, _MP3_LOW_KBITS)
+        at += samples * 125 * kbits[flags >> 4] // rate + (flags >> 1 & 1)
+        seconds += samples / rate
+    return seconds
+
+
+_MEASURES: dict[str, Callable[[bytes], float]] = {
+    "audio/wav": _measure_wav_seconds,
+    "audio/amr": _measure_amr_seconds,
+    "audio/mp4": _measure_mp4_seconds,
+    "audio/ogg": _measure_ogg_seconds,
+    "audio/webm": _measure_webm_seconds,
+    "audio/aac": _measure_aac_seconds,
+    "audio/mpeg": _measure_mp3_seconds,
+}
+
+
+def measure_audio_seconds(data: bytes) -> float:
+    """Return an audio file's duration in seconds; for a file written as a stream, a lower bound.
+
+    Raises
+    ------
+    Broken
+        The file is no sound, or its headers are cut off.
+    """
+    try:
+        return _MEASURES[detect_audio_type(data)](data)
+    except (LookupError, ValueError, ZeroDivisionError, struct.error) as error:
+        raise formats.Broken from error

@@ -1,0 +1,184 @@
+"""Signing in, leaving and returning at a meeting."""
+
+from __future__ import annotations
+
+import uuid
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from datetime import datetime
+from typing import Any
+
+from django.db import transaction
+from django.http import Http404
+from django.utils.translation import gettext as _
+
+from mulin.core.access.actions.wrong_person import record_person_correction
+from mulin.core.gate import Viewer
+from mulin.core.groups.models import Group, Office
+from mulin.core.meetings.actions import eligibility
+from mulin.core.meetings.actions.seating import AlreadyThere, Namesake, SignInBatch, SignInLine, require_attendance_row
+from mulin.core.meetings.actions.transition import MeetingTransaction, format_action_token, meeting_transaction
+from mulin.core.meetings.models import Attendance
+from mulin.core.people.models import Person
+from mulin.core.records import idempotency
+from mulin.core.refusals import Refusal
+
+
+def sign_in_attendee(
+    *,
+    number: str,
+    by: Viewer,
+    now: datetime,
+    person: Person | None = None,
+    office: Office | None = None,
+    unit: Group | None = None,
+    listed: uuid.UUID | None = None,
+    name: str = "",
+    capacity: str = "",
+    of_age: bool = False,
+    another: bool = False,
+    proxy: uuid.UUID | None = None,
+    at: datetime | None = None,
+    act: uuid.UUID | None = None,
+    key: str = "",
+) -> Attendance:
+    """Sign a resident, an office holder (named publicly) or just a name in to a meeting.
+
+    Whoever comes for a `unit` says which. `listed` is her line in the list of those entitled; a person is found there
+    by herself. `proxy` is the seat of who stands for somebody absent. The seat gets the uuid of the `act`, so that a
+    device that is cut off can go on with it. Whoever had gone has come back, on the seat she had. `another` says that
+    she is not the one of the same name who is there already.
+
+    Raises
+    ------
+    AlreadyThere
+        She is signed in and has not gone; her seat comes with it.
+    """
+    one = SignInLine(
+        person=person,
+        office=office,
+        unit=unit,
+        listed=listed,
+        name=name,
+        capacity=capacity,
+        of_age=of_age,
+        another=another,
+        at=at,
+        act=act,
+    )
+    with meeting_transaction(number, by=by, now=now, key=key, act=act) as held:
+        door = SignInBatch(held, [one])
+        row = door.assign_seat(one, again=held.is_replay, proxy=proxy)
+        door.save()
+        return row
+
+
+def record_sign_in_sheet(
+    *, number: str, lines: Sequence[SignInLine], by: Viewer, now: datetime
+) -> list[Attendance | Refusal]:
+    """Sign in everybody on a sheet, and out again where noted; return each line's seat or refusal.
+
+    A refused line does not hold up the others. A line whose `act` was done before changes nothing.
+    """
+    with meeting_transaction(number, by=by, now=now) as held:
+        door, before = SignInBatch(held, lines), held.state
+        found = [_process_sheet_line(door, one) for one in lines]
+        door.save()
+        held.is_unchanged = held.state is before
+        return found
+
+
+def _process_sheet_line(door: SignInBatch, one: SignInLine) -> Attendance | Refusal:
+    found: Attendance | Refusal
+    try:
+        with _claim_action_token(door.held, one.act) as again:
+            found = row = door.assign_seat(one, again=again)
+    except AlreadyThere as there:
+        if isinstance(there, Namesake):
+            return there
+        found, row = there, there.seat
+    except Refusal as refusal:
+        return refusal
+    if one.went:
+        try:
+            # Leaving is a second action of the same line, so it gets a token derived from the line's.
+            with _claim_action_token(door.held, uuid.uuid5(one.act, "went") if one.act else None) as again:
+                if not again:
+                    door.apply_seat_event(row, "signed_out", left_at=one.went.isoformat())
+        except Refusal as refusal:
+            return refusal
+    return found
+
+
+@contextmanager
+def _claim_action_token(held: MeetingTransaction, act: uuid.UUID | None) -> Iterator[bool]:
+    """Yield whether a device's action was already applied; a refused one may be sent again."""
+    if act is None:
+        yield False
+        return
+    # The savepoint rolls the claim back if the line is refused.
+    with transaction.atomic():
+        yield idempotency.claim_form_token(format_action_token(act), now=held.writer.now) is not None
+        idempotency.store_form_token_result(format_action_token(act), held.meeting.thread.number)
+
+
+def correct_seat_holder(*, number: str, seat: uuid.UUID, person: Person, by: Viewer, now: datetime) -> Attendance:
+    """Reassign a seat to the right person; speeches and votes recorded for the seat stay with it."""
+    with meeting_transaction(number, by=by, now=now) as held:
+        row = Attendance.objects.select_related("person").filter(meeting=held.meeting, uuid=seat).first()
+        if row is None:
+            raise Http404
+        taken, procedure = held.state.seats[str(seat)], held.state.procedure
+        if taken.office or taken.unit or taken.listed or (procedure and procedure.eligible == "households"):
+            raise Refusal(_("这一位是凭职务、单位、名单或者按户来的：请去掉这个签到，再给对的人签到。"))
+        if row.person == person:
+            raise Refusal(_("记的就是这一位。"))
+        if Attendance.objects.filter(meeting=held.meeting, person=person).exists():
+            raise Refusal(_("%(name)s 已经签到了。") % {"name": person.name})
+        eligibility.require_voting_eligibility(held, person, row.capacity)
+        record_person_correction(
+            what="seat", was=row.person, right=person, path=held.meeting.place_path, by=by, now=now
+        )
+        row.person, row.name = person, person.name
+        row.save(update_fields=["person", "name"])
+    return row
+
+
+def _record_seat_event(number: str, verb: str, seat: uuid.UUID, by: Viewer, now: datetime, **token: Any) -> Attendance:
+    fact = token.pop("fact")
+    with meeting_transaction(number, by=by, now=now, **token) as held:
+        if not held.is_replay:
+            held.apply_entry(verb, {"seat": str(seat), **fact})
+        return require_attendance_row(held.meeting.attendance.filter(uuid=seat).first())
+
+
+def sign_out_attendee(
+    *,
+    number: str,
+    seat: uuid.UUID,
+    by: Viewer,
+    now: datetime,
+    at: datetime | None = None,
+    act: uuid.UUID | None = None,
+    key: str = "",
+) -> Attendance:
+    """Record that an attendee left a meeting."""
+    return _record_seat_event(
+        number, "signed_out", seat, by, now, fact={"left_at": (at or now).isoformat()}, act=act, key=key
+    )
+
+
+def record_attendee_return(
+    *,
+    number: str,
+    seat: uuid.UUID,
+    by: Viewer,
+    now: datetime,
+    at: datetime | None = None,
+    act: uuid.UUID | None = None,
+    key: str = "",
+) -> Attendance:
+    """Record that an attendee who had left a meeting is back."""
+    return _record_seat_event(
+        number, "came_back", seat, by, now, fact={"at": (at or now).isoformat()}, act=act, key=key
+    )

@@ -1,0 +1,76 @@
+"""Corrections of mistaken agenda items and sign-ins. The wrong entry stays in the register."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from uuid import UUID
+
+from django.utils.translation import gettext as _
+
+from mulin.core.gate import Viewer
+from mulin.core.meetings.actions.scheduling import (
+    LONGEST_TITLE,
+    clean_register_number,
+    clean_required_line,
+    infer_item_subject,
+)
+from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction
+from mulin.core.meetings.models import Attendance
+from mulin.core.meetings.rules import AgendaItemState, app_event_types
+from mulin.core.meetings.rules.preconditions import get_agenda_item
+from mulin.core.records.models import Thread
+from mulin.core.records.references import find_referenced_rows
+from mulin.core.refusals import require
+
+LONGEST_REASON = 200
+
+
+def _get_editable_item(held: MeetingTransaction, order: int, *, dropping: bool) -> AgendaItemState:
+    """Return an agenda item unless its discussion has begun; refuse to drop one that must come before a meeting."""
+    item, lines = get_agenda_item(held.state, order), held.lines
+    in_the_room = app_event_types.get_claimed_event_types()
+    taken_up = any(one.verb in in_the_room and one.payload.get("item") == order for one in lines)
+    require(not taken_up, _("这个议题会上已经议起来了，不能再改。请在结果里写明。"))
+    if dropping:
+        added = next(one for one in lines if one.verb == "item_added" and one.payload["order"] == order)
+        waits = Thread.objects.filter(number=item.about, state="meeting")
+        owed = item.earlier or (item.about and (added.at == lines[0].at or waits.exists()))
+        require(not owed, _("这件事是必须上会的，不能去掉，也不能换编号。这次议不了，就在会上记“留到下次”。"))
+    return item
+
+
+def correct_agenda_item(
+    *, number: str, order: int, title: str, by: Viewer, now: datetime, about: str = "", purpose: str = "", key: str = ""
+) -> None:
+    """Change an agenda item's title, register number or purpose; an empty `purpose` keeps the old one."""
+    with meeting_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
+            return
+        about, title, kind = (
+            clean_register_number(about),
+            clean_required_line(title, LONGEST_TITLE, _("请写议题。")),
+            held.state.kind,
+        )
+        item = _get_editable_item(held, order, dropping=about != get_agenda_item(held.state, order).about)
+        named = infer_item_subject(title, about, kind)
+        # Keep the stored subject, which may have been set by hand, unless the correction implies another.
+        subject = item.subject if named == infer_item_subject(item.title, item.about, kind) else named
+        fact = {"order": order, "was": item.title, "title": title, "about": about, "subject": subject}
+        held.apply_entry("item_corrected", {**fact, "purpose": purpose or item.purpose})
+
+
+def remove_agenda_item(*, number: str, order: int, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
+    """Remove an item from a meeting's agenda, with a public reason."""
+    with meeting_transaction(number, by=by, now=now, key=key) as held:
+        if not held.is_replay:
+            title = _get_editable_item(held, order, dropping=True).title
+            why = clean_required_line(reason, LONGEST_REASON, _("请写为什么去掉。"))
+            held.apply_entry("item_struck", {"order": order, "title": title, "reason": why})
+
+
+def remove_sign_in(*, number: str, seat: UUID, by: Viewer, now: datetime) -> None:
+    """Remove the sign-in of a person who never came; a vote that depended on it is questioned from now on."""
+    with meeting_transaction(number, by=by, now=now) as held:
+        rows = list(Attendance.objects.filter(meeting=held.meeting, uuid=seat))
+        require(not find_referenced_rows(rows), _("这个座位上记了发言、动议或者评议，说明有人来过。请改成对的那一位。"))
+        held.apply_entry("sign_in_struck", {"seat": str(seat)})

@@ -1,0 +1,192 @@
+"""A meeting's roll of entitled people, and its invitations to office holders and units."""
+
+from __future__ import annotations
+
+import uuid
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from datetime import datetime, timedelta
+
+from django.utils.translation import gettext as _
+
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.groups.models import Group, Office
+from mulin.core.meetings.actions import eligibility, notifying
+from mulin.core.meetings.actions.scheduling import clean_long_text
+from mulin.core.meetings.actions.transition import meeting_transaction
+from mulin.core.meetings.models import Capacity, Invitation, Listed, Meeting
+from mulin.core.meetings.queries.name_matching import find_resident_by_typed_name, parse_unregistered_name
+from mulin.core.people.guests import get_or_create_guest
+from mulin.core.people.models import Person
+from mulin.core.places.actions import clean_place_name
+from mulin.core.places.normalization import build_name_key
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.sealed_texts import erase_sealed_text, store_sealed_text
+from mulin.core.refusals import Refusal
+
+LONGEST_ANSWER, MOST_LINES = 1000, 2000
+
+
+@dataclass(frozen=True)
+class NewRollLine:
+    """Somebody for the list: a registered person, or just a name.
+
+    `affected` by what is talked about; `named`: she agreed that everybody reads her name. A name that is
+    marked as unregistered becomes a guest with that `phone`, so that she is told.
+    """
+
+    capacity: str
+    person: Person | None = None
+    name: str = ""
+    affected: bool = False
+    named: bool = False
+    of_age: bool = False  # her birthday was checked
+    phone: str = ""
+
+
+def _get_name(typed: str, person: Person | None) -> str:
+    """A guest keeps her mark, which tells her from a resident of the same name."""
+    return person.name if person and not (person.guest and typed) else typed
+
+
+def _find_guest(line: NewRollLine, meeting: Meeting, now: datetime) -> Person | None:
+    name = parse_unregistered_name(line.name)
+    return get_or_create_guest(name=name, phone=line.phone, place_path=meeting.place_path, now=now) if name else None
+
+
+def _is_listed(person: Person, meeting: Meeting, unsaved: Sequence[Listed]) -> bool:
+    return any(row.person_id == person.pk for row in unsaved) or meeting.roll.filter(person=person).exists()
+
+
+def _exclude_already_listed(meeting: Meeting, lines: Sequence[NewRollLine], by: Viewer) -> Iterator[NewRollLine]:
+    """Yield the people who are not on the meeting's roll yet, either as residents or by a typed name."""
+
+    def resolve_person(line: NewRollLine | Listed) -> Person | None:
+        with suppress(Refusal):  # in doubt it stays a name
+            return line.person or find_resident_by_typed_name(line.name, meeting, by)
+        return None
+
+    people: set[Person] = set()
+    names: set[str] = set()
+    typed: set[str] = set()  # names without a resident behind them
+    everybody: list[NewRollLine | Listed] = [*meeting.roll.select_related("person"), *lines]
+    for line in everybody:
+        person = resolve_person(line)
+        key = build_name_key(_get_name(line.name, person))
+        listed = (person in people or key in typed) if person else key in names
+        names.add(key)
+        if person:
+            people.add(person)
+            typed.discard(key)  # the typed line is hers; a namesake gets a line of her own
+        elif not listed:
+            typed.add(key)
+        if isinstance(line, NewRollLine) and not listed:
+            yield replace(line, person=person)
+
+
+def add_to_roll(*, number: str, lines: Sequence[NewRollLine], by: Viewer, now: datetime, key: str = "") -> list[Listed]:
+    """Add entitled people, or a hearing's representatives, to a meeting's roll; return the new rows."""
+    with meeting_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
+            return list(Listed.objects.filter(meeting=held.meeting).order_by("pk"))
+        if len(lines) + len(held.state.roll) > MOST_LINES:
+            raise Refusal(_("名单太长了，最多 %(most)s 人。") % {"most": MOST_LINES})
+        rows: list[Listed] = []
+        for line in _exclude_already_listed(held.meeting, lines, by):
+            if line.capacity not in Capacity.values:
+                raise Refusal(_("请选以什么身份来。"))
+            person = line.person or _find_guest(line, held.meeting, now)
+            if person and not line.person and _is_listed(person, held.meeting, rows):  # found by her telephone
+                continue
+            name = clean_place_name(_get_name(line.name, person), 120)
+            eligibility.require_voting_eligibility(held, person, line.capacity, of_age=line.of_age)
+            rows.append(
+                Listed(
+                    meeting=held.meeting,
+                    person=person,
+                    name=name,
+                    capacity=line.capacity,
+                    affected=line.affected,
+                    named=line.named,
+                )
+            )
+        if lines and not rows:
+            raise Refusal(_("这些人都已经在名单上了。"))
+        said = [{"listed": str(row.uuid), "capacity": row.capacity, "affected": row.affected} for row in rows]
+        held.apply_entry("enlisted", {"lines": said})
+        return Listed.objects.bulk_create(rows)
+
+
+def remove_from_roll(*, number: str, listed: uuid.UUID, by: Viewer, now: datetime, key: str = "") -> None:
+    """Take somebody off the list. Unless the meeting concerns her otherwise, her call is taken back."""
+    with meeting_transaction(number, by=by, now=now, key=key) as held:
+        if not held.is_replay:
+            line = Listed.objects.filter(meeting=held.meeting, uuid=listed).select_related("person").first()
+            eligibility.require_removable_from_roll(held, line)
+            held.apply_entry("struck_off", {"listed": str(listed)})
+            if line and line.person:
+                notifying.retract_call(held.meeting, held.state, line.person, now)
+            elif line:
+                notifying.retract_call_by_name(held.meeting, held.state, line, now)
+
+
+def set_roll_name_public(*, number: str, listed: uuid.UUID, named: bool, by: Viewer, now: datetime) -> None:
+    """Show a person's name on a meeting's public roll with their consent, or hide it again on request."""
+    with meeting_transaction(number, by=by, now=now) as held:
+        # No entry is written: a withdrawal of consent must not appear in the register.
+        Listed.objects.filter(meeting=held.meeting, uuid=listed).update(named=named)
+
+
+def invite_to_meeting(
+    *,
+    number: str,
+    by: Viewer,
+    now: datetime,
+    office: Office | None = None,
+    unit: Group | None = None,
+    key: str = "",
+) -> Invitation:
+    """Invite an office holder or a unit to a meeting."""
+    with meeting_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
+            return Invitation.objects.get(meeting=held.meeting, office=office, unit=unit)
+        row = Invitation(meeting=held.meeting, office=office, unit=unit)
+        held.apply_entry(
+            "invited",
+            {
+                "invited": str(row.uuid),
+                "office": str(office.uuid) if office else "",
+                "unit": str(unit.uuid) if unit else "",
+            },
+        )
+        row.save()
+        return row
+
+
+def answer_invitation(
+    *, number: str, invited: uuid.UUID, answer: str, by: Viewer, now: datetime, words: str = "", key: str = ""
+) -> Invitation:
+    """Record the public answer to a meeting invitation: comes, sends somebody or declines."""
+    said = clean_long_text(words, LONGEST_ANSWER)
+    with meeting_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
+        rows, path = Invitation.objects.filter(meeting=held.meeting, uuid=invited), held.meeting.place_path
+        if (
+            not by.can("meeting.call", path) and not gate.filter_visible(rows, by, "answer").exists()
+        ):  # a unit answers itself
+            require_permission_at(by, "meeting.call", path)
+        if held.is_replay:
+            return rows.get()
+        ends = held.meeting.starts_at and held.meeting.starts_at + timedelta(hours=held.meeting.hours)
+        if ends and ends <= now and held.meeting.state == Meeting.State.NOTICED and not by.can("meeting.call", path):
+            raise Refusal(_("开会的时间已经过了，不用再答复。"))  # its keeper may still write down what was said before
+        text, sealed = store_sealed_text(said) if said else (None, None)
+        held.apply_entry("invitation_answered", {"invited": str(invited), "answer": answer, "words": sealed})
+        row = rows.get()
+        earlier, row.answer, row.words = row.words, answer, text
+        row.save(update_fields=["answer", "words"])
+        if earlier is not None:
+            held.apply_entry("redacted", {"sealed": [str(earlier.uuid)]})
+            erase_sealed_text(earlier, now=now)
+        return row

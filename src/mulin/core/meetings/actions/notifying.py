@@ -1,0 +1,227 @@
+"""Notifications about a meeting: its call, a new date, its cancellation and each item's result.
+
+The texts are stored and read to residents, so they are Chinese whatever language the worker uses.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+from uuid import UUID
+
+from django.db.models import Q, QuerySet
+from django.urls import reverse
+from django.utils.timezone import localtime
+
+from mulin.core.meetings import audience, rules
+from mulin.core.meetings.audience import format_for_quoting, shorten_title
+from mulin.core.meetings.models import Listed, Meeting
+from mulin.core.meetings.notification_texts import CALL_PREFIX, MEETING_WORDING
+from mulin.core.meetings.rules import MeetingPhase
+from mulin.core.notifications import actions as notifications
+from mulin.core.notifications import (
+    appointments,
+    bare_names,
+    delivery_records,
+    direct_recipients,
+    kinds,
+    private_notices,
+    retracting,
+)
+from mulin.core.notifications.actions import MessageDetails
+from mulin.core.notifications.appointments import AppointmentSubject, DateChange, DateChangeNotice
+from mulin.core.notifications.date_wording import Slot
+from mulin.core.notifications.models import Follow, Notification
+from mulin.core.notifications.template_fields import ShortMessage
+from mulin.core.people.models import Person
+from mulin.core.publications.news import format_chinese_datetime
+from mulin.core.records.days import ZONE
+
+RETRACTION_PREFIX = "开会通知有误："
+
+
+def notify_meeting_changes(
+    meeting: Meeting, before: rules.MeetingState, after: rules.MeetingState, now: datetime
+) -> None:
+    """Notify the people concerned of the changes that one action made to a meeting."""
+    number = meeting.thread.number
+    if before.starts_at and _get_schedule_key(before) != _get_schedule_key(
+        after
+    ):  # nobody is to be rung up with a day that no longer holds
+        delivery_records.lapse_waiting(_list_call_notifications(number).filter(kind=""), now)
+    if struck := [bare_names.encode_line(UUID(line)) for line in before.roll.keys() - after.roll.keys()]:
+        delivery_records.lapse_waiting(
+            Notification.objects.filter(number__in=struck).exclude(text__startswith=RETRACTION_PREFIX), now
+        )
+    if after.phase is MeetingPhase.NOTICED and (_get_schedule_key(before), _get_audience_key(before)) != (
+        _get_schedule_key(after),
+        _get_audience_key(after),
+    ):
+        _notify_meeting_called(meeting, before, after, now)
+    if _list_agenda_numbers(before) - _list_agenda_numbers(after):
+        _retract_needless_calls(meeting, before, after, now)
+    if after.phase is not before.phase and after.phase is not MeetingPhase.NOTICED:
+        _withdraw_meeting_call(meeting, before, after, now)
+    for order, item in after.items.items():
+        if order in before.items and item.disposition != before.items[order].disposition:
+            came = "留到下次" if item.postponed else "有结果了"
+            text = f"会上议的“{shorten_title(item.title)}”{came}：{format_for_quoting(item.disposition)}。"
+            # Followers of the matter already hear of a decision through the matter's own thread.
+            concerned = [
+                one
+                for one in audience.list_meeting_recipients(meeting, after, [order])
+                if item.postponed or not one.follows_matter
+            ]
+            short = ShortMessage(
+                f"会上议的{came}",
+                title=shorten_title(item.title),
+                event=came,
+                note=format_for_quoting(item.disposition),
+            )
+            audience.notify_recipients(concerned, about=number, text=text, now=now, details=MessageDetails(short=short))
+
+
+def _get_schedule_key(state: rules.MeetingState) -> tuple[object, ...]:
+    return state.phase is MeetingPhase.NOTICED, state.starts_at, state.room
+
+
+def _get_audience_key(state: rules.MeetingState) -> tuple[object, ...]:
+    return _list_agenda_numbers(state), len(state.items), len(state.roll), len(state.invited)
+
+
+def _list_agenda_numbers(state: rules.MeetingState) -> set[str]:
+    return {item.about for item in state.items.values() if item.about}
+
+
+def _retract_needless_calls(
+    meeting: Meeting, before: rules.MeetingState, after: rules.MeetingState, now: datetime
+) -> None:
+    """Retract the meeting notice for people called only about a matter that has left the agenda."""
+    stay = {one.key for one in audience.list_meeting_recipients(meeting, after, after.items)}
+    gone = [one.draft for one in audience.list_meeting_recipients(meeting, before, before.items) if one.key not in stay]
+    theirs = Q(person__in=[one.person for one in gone if one.person]) | Q(number__in=[one.number for one in gone])
+    text = f"{RETRACTION_PREFIX}“{shorten_title(after.title)}”不议您的那件事，不用专门来。"
+    retracting.retract_notifications(_list_call_notifications(meeting.thread.number).filter(theirs), text=text, now=now)
+
+
+def _word_request(name: str) -> str:
+    """Return the start of a message for a name whose line is deleted, so that only the text can say who is meant."""
+    return f"{RETRACTION_PREFIX}请转告{name}，"
+
+
+def _drop_relisted(rows: Sequence[Notification], _now: datetime) -> dict[int, None]:
+    """She is on the list after all: put back, or the line that went was that of her second record."""
+    lines = Listed.objects.filter(meeting__thread__number__in={row.about for row in rows})
+    found = list(lines.values_list("meeting__thread__number", "person", "name"))
+    listed = {(number, person) for number, person, _name in found if person}
+    named = {(number, _word_request(name)) for number, _person, name in found}
+    return {
+        row.pk: None
+        for row in rows
+        if (row.about, row.person_id) in listed or (row.about, row.text.partition("“")[0]) in named
+    }
+
+
+STRUCK_OFF = kinds.NotificationKind("meetings.struck_off", reword=_drop_relisted)
+
+
+def retract_call(meeting: Meeting, state: rules.MeetingState, person: Person, now: datetime) -> None:
+    """Somebody left the list: a call that waits is dropped, and one that she may have heard is taken back."""
+    if state.phase is not MeetingPhase.NOTICED or state.starts_at is None or state.starts_at <= now:
+        return
+    if any(one.key == person.pk for one in audience.list_meeting_recipients(meeting, state, state.items)):
+        return
+    number, title = meeting.thread.number, shorten_title(state.title)
+    arrived = _list_call_notifications(number).filter(person=person).exclude(announced_at=None)
+    called = arrived.exists() or delivery_records.list_delivered_notifications([number]).filter(person=person).exists()
+    appointments.cancel_pending_date_messages([number], people=[person], now=now)
+    if called:
+        text = f"{RETRACTION_PREFIX}“{title}”的名单上没有您了，不用专门来。"
+        short = ShortMessage("名单上没有您了，不用专门来", title=title)
+        note = private_notices.PersonalNote(
+            person, number, text, kind=STRUCK_OFF.name, short=short, until=state.starts_at
+        )
+        private_notices.queue_personal_notes([note], now=now)
+
+
+def retract_call_by_name(meeting: Meeting, state: rules.MeetingState, line: Listed, now: datetime) -> None:
+    """Ask a worker to tell somebody known only by name, who has heard the call, that she need not come."""
+    if state.phase is not MeetingPhase.NOTICED or state.starts_at is None or state.starts_at <= now:
+        return
+    number, draft = meeting.thread.number, bare_names.address_line(line.uuid, meeting.place_path)
+    if delivery_records.list_delivered_notifications([number]).filter(number=draft.number).exists():
+        text = f"{_word_request(line.name)}“{shorten_title(state.title)}”的名单上没有这一位了，不用专门来。"
+        # A namesake who stays on the roll must not count as her being put back.
+        has_namesake = meeting.roll.filter(name=line.name).exclude(uuid=line.uuid).exists()
+        details = MessageDetails(kind="" if has_namesake else STRUCK_OFF.name, until=state.starts_at)
+        notifications.queue_notifications(
+            app=direct_recipients.APP, about=number, text=text, drafts=[draft], now=now, details=details
+        )
+
+
+def _list_call_notifications(number: str) -> QuerySet[Notification]:
+    return Notification.objects.filter(about=number, text__startswith=CALL_PREFIX)
+
+
+def _get_slot(state: rules.MeetingState) -> Slot | None:
+    return Slot(state.starts_at, place=state.room) if state.starts_at else None
+
+
+def _announce_schedule_change(
+    meeting: Meeting, title: str, people: list[audience.Recipient], change: DateChange, now: datetime
+) -> None:
+    number = meeting.thread.number
+    subject = AppointmentSubject(
+        number, MEETING_WORDING, shorten_title(title), reverse("deliberation:meeting", args=[number])
+    )
+    notices = [DateChangeNotice(one.draft, subject, change, one.app) for one in people]
+    appointments.announce_date_changes(notices, now=now, bystanders=[(subject, change)] if change.before else [])
+
+
+def _notify_meeting_called(
+    meeting: Meeting, before: rules.MeetingState, after: rules.MeetingState, now: datetime
+) -> None:
+    """Notify everybody of a meeting's new time or room; if unchanged, only the people added since."""
+    was, slot = _get_slot(before), _get_slot(after)
+    if slot is None or (slot.starts <= now and (was is None or was.starts <= now)):  # written down from paper
+        return
+    number, concerned = meeting.thread.number, audience.list_called(meeting, after)
+    if _get_schedule_key(before) == _get_schedule_key(after):
+        where, was = f"{CALL_PREFIX}{format_chinese_datetime(localtime(slot.starts, ZONE))}，在{after.room}开", None
+        told = Notification.objects.filter(
+            Q(text__startswith=where) | Q(text__startswith=RETRACTION_PREFIX), about=number
+        )
+        told = told.exclude(outcome=Notification.Outcome.LAPSED).order_by("pk")
+        last = {person or own: said for person, own, said in told.values_list("person", "number", "text")}
+        concerned = [one for one in concerned if not last.get(one.key, "").startswith(where)]
+    elif was is not None:
+        # Followers promised to come to the old time and place, so their promises are cleared.
+        Follow.objects.filter(thread=meeting.thread).update(comes=False)
+    why = "" if slot.starts > now else "这个会已经开过了"
+    _announce_schedule_change(meeting, after.title, concerned, DateChange("sitting", was, slot, why), now)
+
+
+def _withdraw_meeting_call(
+    meeting: Meeting, before: rules.MeetingState, after: rules.MeetingState, now: datetime
+) -> None:
+    """Withdraw the call of a meeting that has begun, was cancelled or lacked a quorum."""
+    number, title, was = meeting.thread.number, shorten_title(after.title), _get_slot(before)
+    if after.phase is MeetingPhase.CANCELLED and before.phase is MeetingPhase.NOTICED and was and was.starts > now:
+        change = DateChange("sitting", was, None, format_for_quoting(after.summary))
+        _announce_schedule_change(meeting, after.title, audience.list_called(meeting, after), change, now)
+        return
+    if before.phase is MeetingPhase.NOTICED:
+        appointments.cancel_pending_date_messages([number], now=now)
+    off = {
+        MeetingPhase.CANCELLED: (
+            f"取消了：{format_for_quoting(after.summary)}。",
+            "会议取消了",
+            format_for_quoting(after.summary),
+        ),
+        MeetingPhase.INQUORATE: ("人没有到齐，改天再开，定了日子再告诉您。", "人没到齐，改天再开，另行通知", ""),
+    }
+    if after.phase in off:
+        text, news, note = off[after.phase]
+        details = MessageDetails(short=ShortMessage(news, title=title, note=note))
+        concerned = audience.list_called(meeting, after)
+        audience.notify_recipients(concerned, about=number, text=f"“{title}”{text}", now=now, details=details)

@@ -1,0 +1,80 @@
+"""Recording the results of agenda items and closing a meeting."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from uuid import UUID
+
+from mulin.core.events import MeetingClosing, MeetingDecided, MeetingHeld, publish_event
+from mulin.core.gate import Viewer
+from mulin.core.meetings.actions.deadlines import compute_minutes_deadline
+from mulin.core.meetings.actions.postponing import carry_items_over, request_follow_up_meetings
+from mulin.core.meetings.actions.scheduling import clean_long_text
+from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction
+from mulin.core.meetings.models import AgendaItem, Meeting
+from mulin.core.meetings.rules import HELD_PHASES
+
+
+def record_item_result(
+    *,
+    number: str,
+    order: int,
+    text: str,
+    by: Viewer,
+    now: datetime,
+    postponed: bool = False,
+    at: datetime | None = None,
+    act: UUID | None = None,
+    key: str = "",
+) -> AgendaItem:
+    """Record an agenda item's result; unless postponed, pass it at once to the thread the item is about."""
+    with meeting_transaction(number, by=by, now=now, key=key, act=act) as held:
+        said = clean_long_text(text, 4000)
+        if not held.is_replay:
+            fact = {"order": order, "text": said, "postponed": postponed, "at": (at or now).isoformat()}
+            held.apply_entry("disposed", fact)
+        item = AgendaItem.objects.get(meeting=held.meeting, order=order)
+        if item.about and not postponed and not held.is_replay:
+            publish_event(MeetingDecided(number, item.about, said, by.ref, now))
+    return item
+
+
+def correct_item_result(held: MeetingTransaction, order: int, text: str, *, postponed: bool = False) -> None:
+    """Replace the result of an agenda item whose vote turned out otherwise; the register keeps the old one."""
+    item, writer = held.state.items[order], held.writer
+    if not item.disposition or item.postponed:
+        return
+    held.apply_entry("result_corrected", {"order": order, "text": text, "postponed": postponed})
+    if item.about:
+        publish_event(MeetingDecided(held.meeting.thread.number, item.about, text, writer.by.ref, writer.now))
+    if postponed and held.state.phase in HELD_PHASES:
+        carry_items_over(held, [order])
+
+
+def close_meeting(
+    *,
+    number: str,
+    by: Viewer,
+    now: datetime,
+    summary: str = "",
+    at: datetime | None = None,
+    act: UUID | None = None,
+    key: str = "",
+) -> Meeting:
+    """Close a meeting and carry its undecided items over to another one.
+
+    `summary` states the outcome briefly. Without a procedure it serves as the minutes and is required.
+    """
+    with meeting_transaction(number, by=by, now=now, key=key, act=act) as held:
+        if not held.is_replay:
+            ended = at or now
+            publish_event(MeetingClosing(number, by.ref, now))
+            fact = {
+                "summary": clean_long_text(summary),
+                "at": ended.isoformat(),
+                "minutes_by": compute_minutes_deadline(held.state.procedure, ended),
+            }
+            held.apply_entry("closed", fact)
+            request_follow_up_meetings(held)
+            publish_event(MeetingHeld(number, held.meeting.place_path, now))
+    return held.meeting

@@ -1,0 +1,321 @@
+"""Requesting, creating and calling a meeting, and adding items to its agenda."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any
+
+from django.db.models import Q
+from django.http import Http404
+from django.utils.translation import gettext as _
+
+from mulin.core.events import MeetingCalled, MeetingWanted, publish_event
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.groups.models import Group, GroupKind
+from mulin.core.meetings import drafts, rooms
+from mulin.core.meetings.actions import eligibility
+from mulin.core.meetings.actions.convening import (
+    CallDetails,
+    build_call_details_payload,
+    find_applicable_procedure,
+    invite_residents_committee,
+    require_place_and_convenor_fit,
+)
+from mulin.core.meetings.actions.deadlines import compute_material_deadline
+from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction, write_first_meeting_entry
+from mulin.core.meetings.models import AgendaItem, Answer, Invitation, Meeting
+from mulin.core.meetings.queries.procedures import get_procedure_in_force
+from mulin.core.meetings.rules import MeetingPhase, Procedure
+from mulin.core.meetings.rules import MeetingState as State
+from mulin.core.meetings.rules.powers import detect_subject_in_title
+from mulin.core.places.models import Place
+from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.places.optimistic_locking import compute_row_fingerprint
+from mulin.core.places.permission import require_permission_at
+from mulin.core.places.queries import find_community_of_path
+from mulin.core.records import idempotency
+from mulin.core.records.days import to_local_date
+from mulin.core.records.models import Thread
+from mulin.core.records.numbering import parse_register_number
+from mulin.core.records.writing import RegisterWriter, write_to_register
+from mulin.core.refusals import Changed, Refusal, require_max_length
+
+LONGEST_TITLE, LONGEST_ROOM, LONGEST_TEXT = 120, 80, 20_000
+ACCEPTING_ANSWERS = (Answer.COMES, Answer.SENDS)
+VERSIONED_FIELDS = ("kind", "title", "room", "starts_at", "convenor_id", "notice", "state")
+
+
+def clean_required_line(text: str, most: int, missing: str) -> str:
+    """Collapse the whitespace of a one-line input; refuse it if it is empty or too long."""
+    kept = collapse_whitespace(text)
+    if not kept:
+        raise Refusal(missing)
+    return require_max_length(kept, most)
+
+
+def clean_long_text(text: str, most: int = LONGEST_TEXT) -> str:
+    """Normalise the line ends of a long text and drop unstorable characters; refuse it if too long."""
+    kept = text.replace("\x00", "").replace("\r\n", "\n").strip().encode("utf-8", "ignore").decode("utf-8")
+    return require_max_length(kept, most)
+
+
+def create_meeting_with_thread(
+    writer: RegisterWriter,
+    *,
+    kind: str,
+    title: str,
+    place: Place,
+    convenor: Group | None,
+    procedure: Procedure | None = None,
+) -> MeetingTransaction:
+    """Create a meeting that has no date yet, with its thread and first entry."""
+    if kind not in Meeting.Kind.values:
+        raise Refusal(_("请选一种会。"))
+    thread = writer.open_thread(
+        kind="meeting",
+        place_code=place.code,
+        place_path=place.path,
+        state=MeetingPhase.WANTED.value,
+        year=to_local_date(writer.now).year,
+        title=title,
+        holder=convenor.name if convenor else "",
+        holder_ref=str(convenor.uuid) if convenor else "",
+        public=True,
+    )
+    payload = {
+        "kind": kind,
+        "title": title,
+        "place": place.path,
+        "convenor": str(convenor.uuid) if convenor else "",
+        "procedure": procedure.facts() if procedure else None,
+    }
+    # The first entry is checked and written before the row exists; the row only mirrors the entries.
+    state = write_first_meeting_entry(writer, thread, payload)
+    meeting = Meeting.objects.create(
+        thread=thread,
+        kind=kind,
+        title=title,
+        place=place,
+        place_path=place.path,
+        convenor=convenor,
+        state=state.phase,
+        procedure=procedure.version if procedure else "",
+    )
+    return MeetingTransaction(writer, state, meeting)
+
+
+def infer_item_subject(title: str, about: str, kind: str) -> str:
+    """Return an agenda item's subject: that of the draft it is about, else the one its title names."""
+    draft = drafts.find_undecided_draft(kind, about)
+    return draft.subject if draft else detect_subject_in_title(title, kind)
+
+
+def _append_agenda_item(held: MeetingTransaction, title: str, about: str, purpose: str = "") -> AgendaItem:
+    order = held.state.next_order
+    held.apply_entry(
+        "item_added",
+        {
+            "order": order,
+            "title": title,
+            "about": about,
+            "purpose": purpose or _get_default_purpose(held.state.procedure),
+            "subject": infer_item_subject(title, about, held.state.kind),
+        },
+    )
+    return AgendaItem.objects.get(meeting=held.meeting, order=order)
+
+
+def _get_default_purpose(procedure: Procedure | None) -> str:
+    """Return the purpose of an agenda item for which none was chosen: evaluate, decide or hear."""
+    if procedure is None:
+        return ""
+    return "evaluate" if procedure.phase == "appraise" else "decide" if procedure.majority else "hear"
+
+
+def _get_community(path: str) -> Place:
+    place = find_community_of_path(path)
+    if place is None:
+        raise Refusal(_("没有这个地方。"))
+    return place
+
+
+def find_pending_meeting(number: str, *, besides: Meeting | None = None, kind: str = "") -> Meeting | None:
+    """Find an upcoming meeting, other than `besides`, with an undecided item about a register number."""
+    item = (
+        AgendaItem.objects.filter(
+            about=number, disposition="", meeting__state__in=[Meeting.State.WANTED, Meeting.State.NOTICED]
+        )
+        .filter(Q(meeting__kind=kind) if kind else Q())
+        .exclude(meeting=besides.pk if besides else None)
+        .select_related("meeting__thread")
+        .order_by("pk")
+        .first()
+    )
+    return item.meeting if item else None
+
+
+def request_meeting(
+    *, number: str, title: str, place_path: str, now: datetime, by: Viewer = SYSTEM, besides: Meeting | None = None
+) -> Meeting:
+    """Request a council meeting about a thread, or return the meeting that already has it on its agenda.
+
+    The sub-district office is the convenor. `besides` is a meeting that is ending without having decided.
+    """
+    with write_to_register(by=by, now=now) as writer:
+        waiting = find_pending_meeting(number, besides=besides)
+        if waiting is not None:
+            return waiting
+        place = _get_community(place_path)
+        office = Group.objects.filter(kind=GroupKind.OFFICE, ended_on=None).order_by("pk").first()
+        short = collapse_whitespace(title)[: LONGEST_TITLE - 3] or number
+        held = create_meeting_with_thread(
+            writer, kind=Meeting.Kind.COUNCIL, title=_("商议：%s") % short, place=place, convenor=office
+        )
+        _append_agenda_item(held, short, number)
+    return held.meeting
+
+
+def on_meeting_wanted(event: MeetingWanted) -> None:
+    """Request a meeting, in the same transaction, for a matter escalated to the highest level."""
+    request_meeting(number=event.number, title=event.title, place_path=event.place_path, now=event.at)
+
+
+def create_meeting(
+    *,
+    title: str,
+    place: Place,
+    by: Viewer,
+    now: datetime,
+    kind: str = "",
+    procedure: str = "",
+    convenor: Group | None = None,
+    key: str = "",
+) -> Meeting:
+    """Create a meeting that no matter requested; `call_meeting` then sets its time and room.
+
+    `procedure` is the code of the meeting's rules of procedure, which also set its kind; empty means none.
+    """
+    require_permission_at(by, "meeting.call", place.path)
+    if _get_community(place.path).pk != place.pk:
+        raise Refusal(_("会议由社区、村或街道来开。"))
+    name = clean_required_line(title, LONGEST_TITLE, _("请写会议的名称。"))
+    follows = get_procedure_in_force(procedure, to_local_date(now), place.path) if procedure else None
+    require_place_and_convenor_fit(follows, convenor, place)
+    with write_to_register(by=by, now=now) as writer:
+        earlier = idempotency.claim_form_token(key, now=now)
+        if earlier is not None:
+            return Meeting.objects.select_related("thread").get(thread__number=earlier)
+        kind = follows.kind if follows else kind
+        held = create_meeting_with_thread(
+            writer, kind=kind, title=name, place=place, convenor=convenor, procedure=follows
+        )
+        idempotency.store_form_token_result(key, held.meeting.thread.number)
+    return held.meeting
+
+
+def compute_meeting_version(meeting: Meeting) -> str:
+    """Return a fingerprint of a meeting's editable fields, to detect concurrent edits."""
+    return compute_row_fingerprint(meeting, *VERSIONED_FIELDS)
+
+
+def call_meeting(
+    *,
+    number: str,
+    starts_at: datetime,
+    room: str,
+    by: Viewer,
+    now: datetime,
+    convenor: Group | None = None,
+    kind: str = "",
+    title: str = "",
+    notice: str = "",
+    procedure: str | None = None,
+    entitled: int | None = None,
+    hours: int | None = None,
+    particulars: CallDetails | None = None,
+    based_on: str = "",
+    key: str = "",
+) -> Meeting:
+    """Set a meeting's time, room, convenor and notice text; these can be changed until somebody signs in.
+
+    The entry stores the procedure in force on the day of the meeting; `procedure` chooses another one, or
+    none when it is empty. `entitled` is the number of voters where nobody is listed by name. After a change
+    of day or hour the notice must be posted again, and invitees who had accepted are asked again. After a
+    sitting without a quorum this calls the next sitting. A meeting entered from paper may lie in the past.
+    If `room` is the name of a facility, the meeting books it for `hours`.
+    """
+    with meeting_transaction(number, by=by, now=now, key=key) as held:
+        meeting = held.meeting
+        if held.is_replay:
+            return meeting
+        if based_on and compute_meeting_version(meeting) != based_on:
+            raise Changed(_("您打开以后，有人改过这个会。您写的还在，请对照新的内容再保存一次。"))
+        if kind and kind not in Meeting.Kind.values:
+            raise Refusal(_("请选一种会。"))
+        host = convenor or meeting.convenor
+        follows = find_applicable_procedure(held.state, procedure, starts_at)
+        require_place_and_convenor_fit(follows, host, meeting.place)
+        payload: dict[str, Any] = {
+            "kind": follows.kind if follows else kind or meeting.kind,
+            "title": clean_required_line(title or meeting.title, LONGEST_TITLE, _("请写会议的名称。")),
+            "starts_at": starts_at.isoformat(),
+            "room": clean_required_line(room, LONGEST_ROOM, _("请写在哪里开。")),
+            "convenor": str(host.uuid) if host else "",
+            "notice": clean_long_text(notice, 2000),
+            "procedure": follows.facts() if follows else None,
+            "entitled": held.state.entitled if entitled is None else entitled,
+            "material_by": compute_material_deadline(follows, starts_at),
+            **build_call_details_payload(particulars, held.state),
+        }
+        again = _list_accepted_invitations(held.state) if _is_rescheduled(held.state, starts_at) else []
+        if again:
+            payload["ask_again"] = again
+        held.apply_entry("called", payload)
+        had = meeting.convenor_id, meeting.facility_id, meeting.hours
+        rooms.book_meeting_room(meeting, payload["room"], starts_at, hours=hours, now=now)
+        eligibility.sync_ex_officio_roll(held)
+        invite_residents_committee(held)
+        if again:
+            Invitation.objects.filter(meeting=meeting, uuid__in=again).update(answer="")
+        meeting.convenor = host
+        if (meeting.convenor_id, meeting.facility_id, meeting.hours) != had:
+            meeting.save(update_fields=["convenor", "facility", "hours"])
+        about = tuple(item.about for item in held.state.items.values() if item.about)
+        publish_event(MeetingCalled(number, meeting.place_path, starts_at, about, now))
+    return meeting
+
+
+def _is_rescheduled(state: State, starts_at: datetime) -> bool:
+    """Return whether a meeting gets another start time than the one its invitees answered to."""
+    return state.phase is MeetingPhase.INQUORATE or (state.starts_at is not None and starts_at != state.starts_at)
+
+
+def _list_accepted_invitations(state: State) -> list[str]:
+    return sorted(name for name, one in state.invited.items() if one.answer in ACCEPTING_ANSWERS)
+
+
+def clean_register_number(typed: str) -> str:
+    """Parse the register number an agenda item is about; refuse an unknown one, allow an empty one."""
+    number = parse_register_number(typed) if typed.strip() else ""
+    if number and not Thread.objects.filter(number=number).exists():
+        raise Refusal(_("没有 %(number)s 这个编号。") % {"number": number})
+    return number
+
+
+def add_agenda_item(
+    *, number: str, title: str, by: Viewer, now: datetime, about: str = "", purpose: str = "", key: str = ""
+) -> AgendaItem:
+    """Add an item to a meeting's agenda, optionally about a register number; a repeated `key` adds it once.
+
+    `purpose` is inform, hear, decide or evaluate; if empty, the procedure sets it. An item added after the
+    notice was posted may be discussed but not voted on.
+    """
+    with meeting_transaction(number, by=by, now=now, key=key) as held:
+        if held.is_replay:
+            last = held.meeting.agenda.order_by("-order").first()
+            if last is None:
+                raise Http404
+            return last
+        return _append_agenda_item(
+            held, clean_required_line(title, LONGEST_TITLE, _("请写议题。")), clean_register_number(about), purpose
+        )

@@ -1,0 +1,140 @@
+"""Forms for preparing a meeting: its roll, invitations, material and notice."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+from typing import Any
+
+from django import forms
+from django.db.models import QuerySet
+from django.utils.translation import gettext_lazy as _
+from django.utils.translation import ngettext
+
+from mulin.core.forms.fields import MomentField, TokenForm
+from mulin.core.groups.models import Group, Office
+from mulin.core.meetings.forms.scheduling import format_office_choice
+from mulin.core.meetings.models import Answer, Capacity
+from mulin.core.people.models import Person
+
+
+class AddToRollForm(TokenForm):
+    """Form for adding to a meeting's roll: residents found by search, typed names or a group's members."""
+
+    people = forms.MultipleChoiceField(
+        label=_("查到的居民"), required=False, widget=forms.CheckboxSelectMultiple, choices=[]
+    )
+    names = forms.CharField(
+        label=_("直接填写姓名"),
+        required=False,
+        max_length=20_000,
+        widget=forms.Textarea(attrs={"rows": 3}),
+        help_text=_("一行一位：姓名、门牌。可以从表格里贴过来"),
+    )
+    group = forms.ModelChoiceField(
+        label=_("一个组织的全部成员"), queryset=Group.objects.none(), required=False, empty_label=_("不加")
+    )
+    last = forms.BooleanField(required=False)
+    capacity = forms.ChoiceField(label=_("参会身份"), choices=Capacity.choices)
+    affected = forms.BooleanField(label=_("与议题利害相关"), required=False)
+    of_age = forms.BooleanField(label=_("核对过了，开会那天都已成年"), required=False)
+    named = forms.BooleanField(label=_("本人同意公布姓名"), required=False)
+
+    def __init__(
+        self,
+        *args: Any,
+        found: Iterable[Person],
+        groups: QuerySet[Group],
+        last: int,
+        capacities: Collection[str],
+        adults: bool = False,
+        **kwargs: Any,
+    ) -> None:
+        super().__init__(*args, **kwargs)
+        if not adults:
+            self.fields["of_age"].widget = forms.HiddenInput()
+        offered = [(code, name) for code, name in Capacity.choices if not capacities or code in capacities]
+        self.fields["capacity"].choices = offered  # type: ignore[attr-defined]
+        self.fields["capacity"].initial = offered[0][0]
+        if len(offered) == 1:
+            self.fields["capacity"].widget = forms.HiddenInput()
+        if last:
+            said = ngettext("上一次名单上的 %(count)s 位", "上一次名单上的 %(count)s 位", last)
+            self.fields["last"].label = said % {"count": last}
+        else:
+            del self.fields["last"]
+        self.found = {str(one.uuid): one for one in found}
+        self.fields["group"].queryset = groups  # type: ignore[attr-defined]
+        if self.found:
+            self.fields["people"].choices = [  # type: ignore[attr-defined]
+                (name, f"{one.name} {one.place.title}") for name, one in self.found.items()
+            ]
+        else:
+            del self.fields["people"]
+
+
+class PublishNameForm(forms.Form):
+    """Form for whether names on a meeting's roll are public; no answer means no."""
+
+    named = forms.TypedChoiceField(
+        label=_("本人是否同意公布姓名"),
+        choices=[("yes", _("同意公布")), ("no", _("不公布"))],
+        coerce=lambda value: value == "yes",
+        required=False,
+        widget=forms.RadioSelect,
+    )
+
+    def clean_named(self) -> bool:
+        """Treat an empty choice as no consent."""
+        return bool(self.cleaned_data["named"])
+
+
+class MeetingInvitationForm(TokenForm):
+    """Form for inviting an office holder or a unit to a meeting."""
+
+    office = forms.ModelChoiceField(
+        label=_("任职人员"),
+        queryset=Office.objects.none(),
+        to_field_name="uuid",
+        required=False,
+        empty_label=_("请选一位"),
+    )
+    unit = forms.ModelChoiceField(
+        label=_("或邀请单位"),
+        queryset=Group.objects.none(),
+        to_field_name="uuid",
+        required=False,
+        empty_label=_("请选一家"),
+    )
+
+    def __init__(self, *args: Any, offices: QuerySet[Office], units: QuerySet[Group], **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["office"].queryset = offices  # type: ignore[attr-defined]
+        self.fields["office"].label_from_instance = format_office_choice  # type: ignore[attr-defined]
+        self.fields["unit"].queryset = units  # type: ignore[attr-defined]
+
+
+class InvitationAnswerForm(TokenForm):
+    """Form for the answer to a meeting invitation."""
+
+    answer = forms.ChoiceField(label=_("是否参会"), choices=Answer.choices, widget=forms.RadioSelect)
+    words = forms.CharField(
+        label=_("答复内容（公开）"), required=False, max_length=1000, widget=forms.Textarea(attrs={"rows": 2})
+    )
+
+
+class NoticePostedForm(TokenForm):
+    """Form for recording when and where a meeting's notice was posted."""
+
+    posted_at = MomentField(label=_("张贴时间"))
+    where = forms.CharField(label=_("张贴位置"), max_length=200, help_text=_("几处都写上，比如：东门宣传栏、3 幢楼道"))
+    photo = forms.FileField(label=_("现场照片"), required=False, help_text=_("拍到通知和周围，公开给大家看"))
+
+
+class MaterialForm(TokenForm):
+    """Form for the reading material of an agenda item."""
+
+    text = forms.CharField(
+        label=_("说明（公开）"), required=False, max_length=20_000, widget=forms.Textarea(attrs={"rows": 6})
+    )
+    file = forms.FileField(label=_("文件"), required=False, help_text=_("照片或者 PDF，公开给大家看"))
+    handed_at = MomentField(label=_("纸质材料送达时间"), required=False, help_text=_("此前已发过纸质材料的才填"))

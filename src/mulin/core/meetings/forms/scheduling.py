@@ -1,0 +1,184 @@
+"""Forms for calling a meeting: kind, time, room, agenda."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Any
+
+from django import forms
+from django.db.models import QuerySet
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from mulin.core.forms.fields import AreaField, MomentField, TokenForm, WholeNumberField
+from mulin.core.groups.models import Group, Office
+from mulin.core.meetings.actions.convening import CallDetails
+from mulin.core.meetings.models import Meeting
+from mulin.core.meetings.rooms import LONGEST_HOURS
+from mulin.core.meetings.rules import NO_PROCEDURE, Procedure
+from mulin.core.meetings.rules.legal_limits import is_notice_period_statutory
+from mulin.core.places.form_mixins import PlaceChoicesMixin
+from mulin.core.places.models import Kind, Place
+
+NO_PROCEDURE_PREFIX = "free:"  # before a kind of meeting that follows no procedure
+
+
+def format_office_choice(office: Office) -> str:
+    """Return an office's choice label: organisation, title and holder's name."""
+    return f"{office.group.title} {gettext(office.title)} {office.holder_name}"
+
+
+def _format_subarea_choice(place: Place) -> str:
+    """Return a place's choice label, with the compound for a building: two may each have a building 1."""
+    return f"{place.parent.title} {place.title}" if place.parent and place.kind == Kind.BUILDING else str(place.title)
+
+
+class ProcedureChoiceField(forms.ChoiceField):
+    """A choice of the procedure a meeting follows, or of its kind when it follows none."""
+
+    def __init__(self) -> None:
+        super().__init__(label=_("会议类别"))
+
+    def set_procedure_choices(self, procedures: Iterable[Procedure]) -> None:
+        """Fill the choices with the given procedures and the kinds of meeting that need none."""
+        self.choices = [
+            (_("按规程召开"), [(one.code, one.name) for one in procedures if not one.steps]),
+            (
+                _("不按规程召开，不表决"),
+                [(NO_PROCEDURE_PREFIX + code, name) for code, name in Meeting.Kind.choices[:4]],
+            ),
+        ]
+
+
+def get_procedure_choice(meeting: Meeting) -> str:
+    """Return the `ProcedureChoiceField` value that corresponds to a meeting."""
+    return meeting.procedure.partition("@")[0] or NO_PROCEDURE_PREFIX + meeting.kind
+
+
+class ProcedureChoiceForm(TokenForm):
+    """Base form for choosing a meeting's rules; its cleaned data has `procedure` and `kind`."""
+
+    def __init__(self, *args: Any, procedures: Iterable[Procedure], **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["way"].offer(procedures)  # type: ignore[attr-defined]
+
+    def clean(self) -> dict[str, Any]:
+        """Split the chosen value into `procedure` and `kind`."""
+        data = super().clean() or {}
+        way = data.pop("way", "")
+        free = way.startswith(NO_PROCEDURE_PREFIX)
+        return data | {"procedure": "" if free else way, "kind": way.removeprefix(NO_PROCEDURE_PREFIX) if free else ""}
+
+
+class NewMeetingForm(PlaceChoicesMixin, ProcedureChoiceForm):
+    """Form for creating a meeting that no matter requested."""
+
+    way = ProcedureChoiceField()
+    title = forms.CharField(label=_("会议名称"), max_length=120)
+    place = forms.ModelChoiceField(label=_("所属社区"), queryset=Place.objects.none(), empty_label=_("请选一个"))
+
+
+class CallMeetingForm(ProcedureChoiceForm):
+    """Form for a meeting's time, room, convenor, number of voters and notice text."""
+
+    way = ProcedureChoiceField()
+    title = forms.CharField(label=_("会议名称"), max_length=120)
+    starts_at = MomentField(label=_("会议时间"), planned=True)
+    room = forms.CharField(
+        label=_("会议地点"),
+        max_length=80,
+        widget=forms.TextInput(attrs={"list": "rooms"}),
+        help_text=_("填写地图上的场地名称，即可预留该场地"),
+    )
+    hours = WholeNumberField(label=_("场地使用时长（小时）"), required=False, min_value=1, max_value=LONGEST_HOURS)
+    convenor = forms.ModelChoiceField(
+        label=_("召集单位"), queryset=Group.objects.none(), required=False, empty_label=_("没有写明")
+    )
+    entitled = WholeNumberField(
+        label=_("应到人数"),
+        required=False,
+        min_value=0,
+        max_value=100_000,
+        help_text=_("已有应到名单的不用填，按名单计算"),
+    )
+    part = forms.ModelChoiceField(
+        label=_("小组、小区或楼栋"),
+        queryset=Place.objects.none(),
+        to_field_name="path",
+        empty_label=_("请选一个"),
+    )
+    area = AreaField(label=_("全体业主的专有部分面积（平方米）"), required=True)
+    women = WholeNumberField(label=_("妇女代表人数"), required=False, min_value=0, max_value=2000)
+    urgent = forms.CharField(
+        label=_("临时通知的原因"),
+        required=False,
+        max_length=200,
+        help_text=_("来得及就空着；原因会印在通知上"),
+    )
+    posted = forms.BooleanField(label=_("通知早就按时贴出了，现在是补录"), required=False)
+    notice = forms.CharField(
+        label=_("通知内容"),
+        required=False,
+        max_length=2000,
+        widget=forms.Textarea(attrs={"rows": 4}),
+        help_text=_("为什么开、请谁来、要带什么；会贴在墙上"),
+    )
+    based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
+
+    def __init__(
+        self, *args: Any, groups: QuerySet[Group], parts: QuerySet[Place], procedures: list[Procedure], **kwargs: Any
+    ) -> None:
+        super().__init__(*args, procedures=procedures, **kwargs)
+        self.fields["convenor"].queryset = groups  # type: ignore[attr-defined]
+        self.fields["part"].queryset = parts.select_related("parent")  # type: ignore[attr-defined]
+        self.fields["part"].label_from_instance = _format_subarea_choice  # type: ignore[attr-defined]
+        self.chosen = next((one for one in procedures if one.code == self["way"].value()), NO_PROCEDURE)
+        asked = {"part": "of_part", "area": "by_area", "women": "women_share", "urgent": "short_notice"}
+        for name, fact in asked.items():
+            if not getattr(self.chosen, fact):
+                del self.fields[name]
+        if not is_notice_period_statutory(self.chosen):
+            del self.fields["posted"]
+
+    def clean(self) -> dict[str, Any]:
+        """Collect the fields that only some procedures need into `particulars`."""
+        data = super().clean()
+        given = {name: value for name in ("part", "area", "women", "urgent") if (value := data.pop(name, None))}
+        return data | {"particulars": CallDetails(**given)}
+
+
+class AgendaItemForm(TokenForm):
+    """Form for adding or editing an agenda item."""
+
+    title = forms.CharField(label=_("议题"), max_length=120)
+    about = forms.CharField(
+        label=_("关联事项编号"), required=False, max_length=40, help_text=_("没有关联事项的可以不填")
+    )
+    purpose = forms.ChoiceField(
+        label=_("议题类型"),
+        required=False,
+        choices=[
+            ("", _("按规程")),
+            ("inform", _("通报")),
+            ("hear", _("听取意见")),
+            ("decide", _("表决")),
+            ("evaluate", _("评议")),
+        ],
+    )
+
+    def __init__(self, *args: Any, procedure: bool, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        if not procedure:
+            del self.fields["purpose"]
+
+
+class RemoveAgendaItemForm(TokenForm):
+    """Form for the public reason why an item is removed from the agenda."""
+
+    reason = forms.CharField(label=_("删除原因（公开）"), max_length=200)
+
+
+class CancelMeetingForm(TokenForm):
+    """Form for the public reason why a meeting is cancelled."""
+
+    reason = forms.CharField(label=_("取消原因（公开）"), max_length=2000, widget=forms.Textarea(attrs={"rows": 2}))

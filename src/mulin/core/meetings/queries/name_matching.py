@@ -1,0 +1,110 @@
+"""Matching typed or pasted names to residents, and staff accounts to their seats at a meeting."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection
+
+from django.db.models import Q
+from django.utils.translation import gettext as _
+
+from mulin.core.access.actor_names import parse_ref_uuids
+from mulin.core.access.models import Login
+from mulin.core.gate import Viewer
+from mulin.core.meetings.models import Attendance, Meeting
+from mulin.core.meetings.rules.pasted_lines import extract_name_and_door
+from mulin.core.people import queries as people
+from mulin.core.people.guests import split_name_and_phone
+from mulin.core.people.models import Person
+from mulin.core.places.models import Kind
+from mulin.core.refusals import Refusal
+
+MOST_COLUMNS = 8
+UNREGISTERED = "不在册"  # typed behind a name: she is not the resident who has it
+_WORD = re.compile(r"[^\s,，、;；()（）]+")
+
+
+def _strip_remarks_from_name(line: str, viewer: Viewer) -> str:
+    """Reduce a line with extra words to name and flat, if exactly one of its words is a known name."""
+    words = _WORD.findall(line)
+    door = [word for word in words if any(map(str.isdigit, word))]
+    others = [word for word in words if word not in door]
+    if not door or not 1 < len(others) <= MOST_COLUMNS:
+        return line
+    names = [word for word in others if people.find_people_by_typed_name(word, viewer)[1]]
+    return " ".join([*names, *door]) if len(names) == 1 else line
+
+
+def parse_unregistered_name(typed: str) -> str | None:
+    """Return the name from a text marked "not registered" in either language, or None without the mark."""
+    for mark in (UNREGISTERED, "not registered"):
+        if mark in typed:
+            return typed.partition(mark)[0].rstrip(" （(，,“")
+    return None
+
+
+def find_resident_by_typed_name(line: str, meeting: Meeting, viewer: Viewer) -> Person | None:
+    """Find the resident meant by a name, or a name and flat; None if nobody has it, a refusal if in doubt."""
+    if UNREGISTERED in line:
+        return None
+
+    def filter_to_meeting_place(found: list[Person]) -> list[Person]:
+        return [one for one in found if one.place_path.startswith(meeting.place_path)]
+
+    name, found = people.find_people_by_typed_name(line, viewer)
+    if not found and (short := _strip_remarks_from_name(line, viewer)) != line:
+        name, found = people.find_people_by_typed_name(short, viewer)
+    if len(exact := filter_to_meeting_place(found)) == 1:
+        return exact[0]
+    named = (
+        exact if exact or name == line else filter_to_meeting_place(people.find_people_by_typed_name(name, viewer)[1])
+    )
+    if len(named) == 1 and named[0].place.kind not in {Kind.DOOR, Kind.BUILDING}:  # no door is known to differ
+        return named[0]
+    if named:
+        doors = "、".join(one.place.title for one in named[:8])
+        said = _("登记的%(name)s住在 %(doors)s。请写对门牌；是另一位，请在名字后面写“不在册”。")
+        raise Refusal(said % {"name": name, "doors": doors})
+    if filter_to_meeting_place(people.list_departed_by_name(name, viewer)):
+        raise Refusal(_("登记上%(name)s已经不在这里住了；是另一位，请在名字后面写“不在册”。") % {"name": name})
+    return None
+
+
+def match_pasted_names(text: str, meeting: Meeting, viewer: Viewer) -> list[tuple[str, Person | None, str]]:
+    """Every line of a pasted list but its heading, with the resident it means and the telephone on it."""
+    found, doubts = [], []
+    for typed in text.splitlines():
+        rest, phone = split_name_and_phone(typed)
+        line = extract_name_and_door(rest if UNREGISTERED in rest else typed)
+        try:
+            if line and "姓名" not in line.split():
+                found.append((line, find_resident_by_typed_name(line, meeting, viewer), phone))
+        # Collect the doubtful lines, so that one refusal reports all of them.
+        except Refusal as doubt:
+            doubts.append(_("%(line)s：%(why)s") % {"line": line, "why": doubt})
+    if doubts:
+        raise Refusal(" ".join(doubts))
+    return found
+
+
+def list_seats_of_logins(meeting: Meeting, refs: Collection[str]) -> set[str]:
+    """Return the seats of the people behind the given logins, matched as residents or else by name."""
+    hers = Q(pk__in=[])
+    for login in Login.objects.filter(uuid__in=parse_ref_uuids(refs, "login:")).select_related("person", "resident"):
+        hers |= Q(name=login.display_name) & (Q(person=None) | Q(office__isnull=False))
+        if login.owner:
+            hers |= Q(person=login.owner)
+    return {str(seat) for seat in meeting.attendance.filter(hers).values_list("uuid", flat=True)}
+
+
+def list_logins_matching_seat(seat: Attendance) -> set[str]:
+    """Return the logins with the same name as a seat that has no resident or was taken by office."""
+    if seat.person_id and not seat.office_id:
+        return set()
+    return {f"login:{uuid}" for uuid in Login.objects.filter(display_name=seat.name).values_list("uuid", flat=True)}
+
+
+def list_viewer_names(viewer: Viewer) -> set[str]:
+    """Return the viewer's display name and the names on the viewer's resident records."""
+    rows = Login.objects.filter(uuid__in=parse_ref_uuids([viewer.ref], "login:"))
+    return {name for row in rows.values_list("display_name", "person__name", "resident__name") for name in row if name}

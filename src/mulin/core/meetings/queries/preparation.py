@@ -1,0 +1,174 @@
+"""The next step in preparing a meeting under its procedure, and the obstacles to that step."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import date, datetime, timedelta
+from functools import cached_property
+
+from django.utils.translation import gettext as _
+
+from mulin.core.groups.models import GroupKind
+from mulin.core.groups.office_holders import list_serving_members
+from mulin.core.i18n.language import format_short_date
+from mulin.core.meetings import rules
+from mulin.core.meetings.models import Capacity, Listed, Meeting
+from mulin.core.meetings.queries.compliance import list_procedure_violations
+from mulin.core.meetings.queries.compliance import load_meeting_state as state_of
+from mulin.core.meetings.queries.electorate import count_electorate
+from mulin.core.meetings.rules import MeetingPhase, Procedure, ProcedureViolation
+from mulin.core.meetings.rules.composition import list_roll_violations
+from mulin.core.meetings.rules.powers import SUBJECTS, get_item_subject, list_obstacles_to_vote
+from mulin.core.meetings.rules.procedure import ELIGIBLE
+from mulin.core.records.days import to_local_date
+
+STEPS = ("call", "agenda", "roll", "posted", "room", "minutes")
+
+
+@dataclass(frozen=True)
+class MeetingProgress:
+    """A meeting's progress: `step` is the next step (empty when all are done), `against` its obstacles."""
+
+    state: rules.MeetingState
+    step: str
+    against: tuple[ProcedureViolation, ...]
+    post_by: date | None
+    steps: tuple[tuple[str, str, str], ...]
+
+    @property
+    def entitled(self) -> int:
+        """Return the number of people entitled to vote."""
+        return rules.count_entitled_voters(self.state)
+
+    @property
+    def subjects(self) -> list[tuple[int, rules.AgendaItemState, str, list[str]]]:
+        """List each agenda item still to be voted on, with its subject and any reasons that bar a vote."""
+        procedure, starts_at = self.state.procedure, self.state.starts_at
+        if procedure is None or not procedure.powers or starts_at is None:
+            return []
+        return [
+            (
+                order,
+                item,
+                str(SUBJECTS[get_item_subject(procedure, item)]),
+                list(list_obstacles_to_vote(procedure, item, to_local_date(starts_at))),
+            )
+            for order, item in self.state.items.items()
+            if not item.disposition and item.purpose not in ("inform", "hear")
+        ]
+
+    @cached_property
+    def left_out(self) -> str:
+        """Return the warning that the meeting's roll is too short, if it is."""
+        return describe_roll_shortfall(self.state)
+
+    @property
+    def wants_roll(self) -> bool:
+        """Return whether the meeting's procedure needs a roll of entitled people."""
+        return is_roll_needed(self.state.procedure)
+
+
+def describe_roll_shortfall(state: rules.MeetingState) -> str:
+    """Return a warning when a meeting counts fewer voters than the resident records show.
+
+    It does not block the meeting: the records can be outdated.
+    """
+    entitled, procedure = rules.count_entitled_voters(state), state.procedure or rules.NO_PROCEDURE
+    if state.starts_at is None or not entitled or not procedure.edition:
+        return ""
+    day, have, known = to_local_date(state.starts_at), entitled, 0
+    if procedure.eligible == "delegates":
+        known = len(list_serving_members(GroupKind.DELEGATES, state.place, day))
+        have = sum(line.capacity == Capacity.REPRESENTATIVE for line in state.roll.values())
+    elif counted := {"residents": "adults", "households": "households"}.get(procedure.eligible):
+        known = count_electorate(state.part or state.place, day)[counted]
+    said = _("按居民登记应到 %(known)s，这里只算了 %(have)s。漏了人，法定人数就算少了，请核对。")
+    return said % {"known": known, "have": have} if 0 < have < known else ""
+
+
+def is_roll_needed(procedure: Procedure | None) -> bool:
+    """Return whether a procedure restricts voting to certain people."""
+    return procedure is not None and bool(ELIGIBLE[procedure.eligible])
+
+
+_NEXT_STEP_BY_PHASE = {
+    MeetingPhase.WANTED: "call",
+    MeetingPhase.INQUORATE: "call",
+    MeetingPhase.OPEN: "room",
+    MeetingPhase.HELD: "minutes",
+    MeetingPhase.MINUTES: "minutes",
+    MeetingPhase.CONFIRMED: "",
+    MeetingPhase.CANCELLED: "",
+}
+
+
+def _get_next_preparation_step(state: rules.MeetingState) -> str:
+    if state.phase is MeetingPhase.HELD and state.procedure is None:
+        return ""  # its minutes were written when it ended
+    if state.phase in _NEXT_STEP_BY_PHASE:
+        return _NEXT_STEP_BY_PHASE[state.phase]
+    if not state.items:
+        return "agenda"
+    procedure = state.procedure or rules.NO_PROCEDURE
+    nobody = (procedure.quorum or procedure.representatives_least) and not rules.count_entitled_voters(state)
+    if nobody or any(list_roll_violations(procedure, state)):
+        return "roll"
+    return "room" if state.notices or not procedure.notice_days else "posted"
+
+
+def build_meeting_progress(meeting: Meeting, *, now: datetime) -> MeetingProgress:
+    """Build a meeting's progress, next step and obstacles from its entries."""
+    state = state_of(meeting)
+    step, procedure = _get_next_preparation_step(state), state.procedure or rules.NO_PROCEDURE
+    act = {
+        "roll": "notice",
+        "posted": "notice",
+        "room": "open",
+        "minutes": "confirm" if state.minutes else "post_minutes",
+    }.get(step)
+    found = list_procedure_violations(state, act, now) if act and state.phase is not MeetingPhase.OPEN else ()
+    against = tuple(one for one in found if one.code not in {"quorum", "chair"})  # the room says who is there
+    post_by = (
+        to_local_date(state.starts_at) - timedelta(days=procedure.notice_days)
+        if state.starts_at and procedure.notice_days and not state.urgent
+        else None
+    )
+    names = {
+        "call": _("安排会议"),
+        "agenda": _("议题"),
+        "roll": _("应到名单"),
+        "posted": _("张贴通知"),
+        "room": _("开会"),
+        "minutes": _("纪要"),
+    }
+    moments = {
+        "posted": state.notices[0].posted_at if state.notices else None,
+        "room": state.starts_at,
+        "minutes": state.minutes.posted_at if state.minutes else None,
+    }
+    days = {code: format_short_date(to_local_date(moment)) for code, moment in moments.items() if moment}
+    asked = {"roll": is_roll_needed(procedure), "posted": bool(procedure.notice_days or state.notices)}
+    order = [code for code in STEPS if asked.get(code, True)]
+    at = order.index(step) if step in order else len(order)
+    states = tuple(
+        (names[code], days.get(code, ""), "done" if place < at else "now" if place == at else "todo")
+        for place, code in enumerate(order)
+    )
+    return MeetingProgress(state, step, against, post_by, states)
+
+
+def compute_earliest_meeting_day(procedure: Procedure | None, *, now: datetime) -> date | None:
+    """Return the first possible meeting day if the notice is posted today; None without a notice period."""
+    if procedure is None or not procedure.notice_days:
+        return None
+    return to_local_date(now) + timedelta(days=procedure.notice_days)
+
+
+def list_previous_roll(meeting: Meeting) -> list[Listed]:
+    """List the roll of the latest other meeting at the same place under the same procedure."""
+    code = meeting.procedure.partition("@")[0]
+    before = Meeting.objects.filter(place=meeting.place, procedure__startswith=f"{code}@", roll__isnull=False)
+    last = before.exclude(pk=meeting.pk).order_by("-starts_at", "-pk").first()
+    # Members by office are listed anew with each call, and whoever has left has no vote.
+    rows = Listed.objects.exclude(capacity__in=(Capacity.COMMITTEE, Capacity.SUPERVISOR)).filter(person__left_on=None)
+    return list(rows.filter(meeting=last).select_related("person").order_by("pk")) if last else []

@@ -1,0 +1,62 @@
+"""Kinds of dated rules, of meetings or of an app, that share the table, pages and form of procedures.
+
+Rules are frozen dataclasses with `code`, `starts_on`, `held_in`, `sources`, `name`, `source(name)` and `facts()`.
+An app's shipped rules have no row, and the rows of its later versions have no kind of meeting.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from django import forms
+from django.utils.functional import Promise
+
+from mulin.core.meetings.rules import deserialize_procedure, procedure_text
+from mulin.core.meetings.rules.legal_limits import is_laxer_than_subdistrict
+from mulin.core.meetings.rules.shipped_procedures import SHIPPED
+from mulin.core.registry import Registry
+
+
+@dataclass(frozen=True)
+class RuleKind:
+    """The functions that read, display and validate one kind of dated rules."""
+
+    shipped: Mapping[str, Any]  # by code, which no other kind may use
+    read: Callable[[Mapping[str, Any], Mapping[str, str]], Any]  # from facts and sources
+    figures: Callable[
+        [Any, Sequence[Any]], Iterable[procedure_text.ProcedureFigure]
+    ]  # of a version, given the earlier ones
+    in_short: Callable[[Any], str]
+    laxer: Callable[[Any, str, Any], bool]  # whether a figure falls short of the rules above
+    verb: str  # of whoever sets a community's own figures
+    fields: Callable[[Any], dict[str, forms.Field]] | None = None
+    title: str | Promise = ""
+    kept: str | Promise = ""  # says what goes on under the old rules
+
+
+MEETING_RULE_KIND = RuleKind(
+    SHIPPED,
+    deserialize_procedure,
+    procedure_text.list_procedure_figures,
+    procedure_text.summarize_procedure,
+    is_laxer_than_subdistrict,
+    "meeting.call",
+)
+_kinds: Registry[str, RuleKind] = Registry()
+
+
+def register(name: str, kind: RuleKind) -> None:
+    """Register an app's kind of dated rules."""
+    _kinds.add(name, kind)
+
+
+def list_app_kinds() -> list[RuleKind]:
+    """Return the kinds of dated rules that apps have registered."""
+    return list(_kinds.values())
+
+
+def get_rule_kind(code: str) -> RuleKind:
+    """Return the kind of rules that a code belongs to; the default is meeting procedures."""
+    return next((kind for kind in _kinds.values() if code in kind.shipped), MEETING_RULE_KIND)

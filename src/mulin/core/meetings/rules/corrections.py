@@ -1,0 +1,63 @@
+"""State transitions that correct an agenda item or a sign-in entered by mistake."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from django.utils.translation import gettext_lazy as _
+
+from mulin.core.meetings.rules.preconditions import get_agenda_item, get_signed_in_seat, require_meeting_not_over
+from mulin.core.meetings.rules.procedure import PURPOSES
+from mulin.core.meetings.rules.state import AgendaItemState, MeetingEntry, MeetingPhase, MeetingState
+from mulin.core.refusals import require
+
+
+def _get_undecided_item(state: MeetingState, order: int) -> AgendaItemState:
+    require_meeting_not_over(state)
+    item = get_agenda_item(state, order)
+    require(not item.disposition, _("这个议题已经有结果了。"))
+    return item
+
+
+def apply_item_corrected(state: MeetingState, said: MeetingEntry) -> MeetingState:
+    """Change an agenda item; while it differs from the posted notice it may be discussed but not voted on."""
+    fact = said.payload
+    item = _get_undecided_item(state, fact["order"])
+    title, about, purpose = new = fact["title"], fact["about"], fact["purpose"]
+    old = item.title, item.about, item.purpose
+    require(new != old, _("和原来的一样，没有改。"))
+    require(not purpose or purpose in PURPOSES, _("请选这个议题是通报、听意见、表决还是评议。"))
+    others = (one.about for order, one in state.items.items() if order != fact["order"])
+    require(not about or about not in others, _("这件事已经在议题里了。"))
+    posted = item.as_posted or (old if state.notices and not item.unannounced else None)
+    after = replace(item, title=title, about=about, purpose=purpose, subject=fact["subject"], as_posted=posted)
+    after = replace(after, unannounced=bool(state.notices) and new != posted)
+    return replace(state, items={**state.items, fact["order"]: after})
+
+
+def apply_item_removed(state: MeetingState, said: MeetingEntry) -> MeetingState:
+    """Remove an agenda item; the others keep their order numbers, by which entries and files refer to them."""
+    order = said.payload["order"]
+    _get_undecided_item(state, order)
+    require(len(state.items) > 1 or not state.notices, _("这是仅有的议题。请先加上对的那个，或者取消这个会。"))
+    items = {other: item for other, item in state.items.items() if other != order}
+    return replace(state, items=items, struck_items=state.struck_items + 1)
+
+
+def apply_sign_in_removed(state: MeetingState, said: MeetingEntry) -> MeetingState:
+    """Remove a mistaken sign-in from every headcount, including those of earlier votes."""
+    name = said.payload["seat"]
+    seat = get_signed_in_seat(state, name)
+    fixed = state.phase in {MeetingPhase.MINUTES, MeetingPhase.CONFIRMED}
+    require(not fixed, _("纪要已经公布，签到不能再改。请在纪要里写明。"))
+    require(
+        seat.sitting == state.sitting and state.phase is not MeetingPhase.INQUORATE,
+        _("那一次会已经不算了，不用改签到。"),
+    )
+    require(name != state.chair, _("这一位记的是主持，请先换一位主持。"))
+    require(all(other.proxy != name for other in state.seats.values()), _("这一位还代着别人，请先去掉被代的那一位。"))
+    seats = {uuid: one for uuid, one in state.seats.items() if uuid != name}
+    same_door = [uuid for uuid, one in seats.items() if one.with_seat == name]
+    for uuid in same_door:  # the next of her household now carries its one vote
+        seats[uuid] = replace(seats[uuid], with_seat="" if uuid == same_door[0] else same_door[0])
+    return replace(state, seats=seats, struck_seats=state.struck_seats | {(state.sitting, state.seat_numbers[name])})

@@ -1,0 +1,43 @@
+"""Checks that local procedure figures are at least as strict as national law."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from fractions import Fraction
+
+from mulin.core.meetings.rules.laws import parse_citation
+from mulin.core.meetings.rules.procedure import Procedure
+from mulin.core.meetings.rules.share import Share
+from mulin.core.meetings.rules.shipped_procedures import SHIPPED
+
+CEILINGS = frozenset({"summary_days", "every_months", "demand_share", "demand_representatives"})  # less is stricter
+
+
+def _to_comparable_figure(value: int | Share) -> tuple[Fraction, bool]:
+    return (Fraction(value.of, value.out_of), value.strictly) if isinstance(value, Share) else (Fraction(value), False)
+
+
+def is_laxer_than_law(shipped: Procedure, name: str, value: object) -> bool:
+    """Return whether a local figure is laxer than the legally binding figure of the shipped procedure."""
+    cited, lawful = parse_citation(shipped.source(name)), getattr(shipped, name)
+    if cited is None or not cited.binds or not lawful or value == lawful:
+        return False
+    if not value or not isinstance(value, int | Share):
+        return True
+    return (
+        _to_comparable_figure(value) > _to_comparable_figure(lawful)
+        if name in CEILINGS
+        else _to_comparable_figure(value) < _to_comparable_figure(lawful)
+    )
+
+
+def is_laxer_than_subdistrict(street: Procedure, name: str, value: object) -> bool:
+    """Return whether a community's figure is laxer than the sub-district's, where a law binds that figure."""
+    # Use the shipped sources: a figure that the sub-district changed no longer cites the law that binds it.
+    return is_laxer_than_law(replace(street, sources=SHIPPED.get(street.code, street).sources), name, value)
+
+
+def is_notice_period_statutory(procedure: Procedure) -> bool:
+    """Return whether a law sets a procedure's notice period, even if it was lengthened locally."""
+    # A law sets the period exactly when zero days would be too lax.
+    return is_laxer_than_law(SHIPPED.get(procedure.code, procedure), "notice_days", 0)

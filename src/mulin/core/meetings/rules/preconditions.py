@@ -1,0 +1,52 @@
+"""Checks shared by all state transitions of a meeting."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from django.utils.translation import gettext_lazy as _
+
+from mulin.core.meetings.rules.state import HELD_PHASES, AgendaItemState, MeetingEntry, MeetingPhase, MeetingState, Seat
+from mulin.core.meetings.rules.time_formats import parse_entry_datetime
+from mulin.core.refusals import Refusal, require
+
+
+def get_event_time(said: MeetingEntry, name: str = "at") -> datetime:
+    """Return when an event happened, by default when it was recorded; refuse a time in the future."""
+    at = parse_entry_datetime(said.payload[name]) if name in said.payload else said.at
+    require(at <= said.at, _("时间不能在将来。"))
+    return at
+
+
+def require_meeting_not_over(state: MeetingState) -> None:
+    """Refuse a meeting that has ended or was cancelled."""
+    require(state.phase not in HELD_PHASES, _("这个会已经开完了。"))
+    require(state.phase is not MeetingPhase.CANCELLED, _("这个会已经取消了。"))
+
+
+def get_agenda_item(state: MeetingState, order: int) -> AgendaItemState:
+    """Return the agenda item with this order number, or refuse."""
+    item = state.items.get(order)
+    if item is None:
+        raise Refusal(_("没有这个议题。"))
+    return item
+
+
+def get_signed_in_seat(state: MeetingState, name: str) -> Seat:
+    """Return the seat signed in under a uuid, or refuse."""
+    seat = state.seats.get(name)
+    if seat is None:
+        raise Refusal(_("没有签到，请先签到。"))
+    return seat
+
+
+def is_in_session(state: MeetingState, at: datetime, *, late: bool = False) -> bool:
+    """Return whether a meeting was sitting at a moment; without a procedure it sits from its start time.
+
+    With `late`, finished sittings count too, for events that are recorded afterwards.
+    """
+    running = state.phase is MeetingPhase.OPEN or (state.phase is MeetingPhase.NOTICED and state.procedure is None)
+    begun = state.opened_at or state.starts_at
+    if running and begun is not None and at >= begun:
+        return True
+    return late and any(first <= at <= last for first, last in state.sessions)

@@ -1,0 +1,228 @@
+"""State transitions before a meeting: request, call, agenda, material, roll, invitations and notice."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from dataclasses import replace
+from datetime import date, timedelta
+from typing import Any
+
+from django.utils.translation import gettext_lazy as _
+
+from mulin.core.meetings.rules.composition import list_call_violations
+from mulin.core.meetings.rules.powers import SUBJECTS
+from mulin.core.meetings.rules.preconditions import get_agenda_item, require_meeting_not_over
+from mulin.core.meetings.rules.procedure import NO_PROCEDURE, PURPOSES, Procedure, deserialize_procedure
+from mulin.core.meetings.rules.state import (
+    AgendaItemState,
+    InvitationState,
+    MeetingEntry,
+    MeetingPhase,
+    MeetingState,
+    PostedNotice,
+    RollLineState,
+)
+from mulin.core.meetings.rules.time_formats import parse_entry_datetime, to_local_date
+from mulin.core.meetings.rules.validity import (
+    describe_late_meeting_notice,
+    list_action_violations,
+    require_no_blocking_violations,
+)
+from mulin.core.refusals import require
+
+MAX_TIME_AHEAD = timedelta(days=366)  # how far ahead a meeting may be called
+MAX_TIME_BACK = timedelta(days=366)  # how long ago a meeting written down from paper may have been
+ANSWERS = frozenset({"comes", "sends", "declines"})
+
+
+def _parse_payload_procedure(fact: Mapping[str, Any]) -> Procedure | None:
+    return deserialize_procedure(fact["procedure"]) if fact.get("procedure") else None
+
+
+def apply_meeting_requested(_state: None, said: MeetingEntry) -> MeetingState:
+    """Return the initial state of a newly requested meeting."""
+    fact = said.payload
+    return MeetingState(
+        MeetingPhase.WANTED,
+        fact["kind"],
+        fact["title"],
+        fact["place"],
+        convenor=fact["convenor"],
+        procedure=_parse_payload_procedure(fact),
+    )
+
+
+def apply_meeting_called(state: MeetingState, said: MeetingEntry) -> MeetingState:
+    """Set a meeting's time and room; after a change of day or hour its notice must be posted again."""
+    require_meeting_not_over(state)
+    fact = said.payload
+    starts_at = parse_entry_datetime(fact["starts_at"])
+    again = state.phase is MeetingPhase.INQUORATE
+    require(state.phase is not MeetingPhase.OPEN, _("会正在开，不能改时间地点。"))
+    require(again or not state.sitting_seats, _("已经有人签到，不能再改时间地点。"))
+    require(starts_at <= said.at + MAX_TIME_AHEAD, _("开会的时间太远了，请检查年份。"))
+    require(starts_at >= said.at - MAX_TIME_BACK, _("开会的时间太早了，请检查年份。"))
+    require(fact["room"], _("请写在哪里开。"))
+    require(fact.get("entitled", 0) >= 0, _("应到的人数不能小于 0。"))
+    moved = again or (state.starts_at is not None and starts_at != state.starts_at)
+    after = replace(
+        state,
+        phase=MeetingPhase.NOTICED,
+        kind=fact["kind"],
+        title=fact["title"],
+        room=fact["room"],
+        starts_at=starts_at,
+        convenor=fact["convenor"],
+        notice=fact["notice"],
+        procedure=_parse_payload_procedure(fact),
+        entitled=fact.get("entitled", 0),
+        material_by=date.fromisoformat(fact["material_by"]) if fact.get("material_by") else None,
+        sitting=state.sitting + again,
+        opened_at=None,
+        chair="" if again else state.chair,
+        notices=() if moved else state.notices,
+        items=_mark_items_announced(state) if moved else state.items,
+        invited=_reset_invitation_answers(state, fact.get("ask_again", ())),
+        urgent=fact.get("urgent", ""),
+        part=fact.get("part", ""),
+        part_name=fact.get("part_name", ""),
+        women=fact.get("women", 0),
+        area=fact.get("area", 0),
+    )
+    missing = "".join(list_call_violations(after.procedure or NO_PROCEDURE, after))
+    require(not missing, missing)
+    return after
+
+
+def _reset_invitation_answers(state: MeetingState, guests: Collection[str]) -> Mapping[str, InvitationState]:
+    """Clear the answers of invitees who accepted another date; entries of earlier releases name none."""
+    return {name: replace(one, answer="") if name in guests else one for name, one in state.invited.items()}
+
+
+def _mark_items_announced(state: MeetingState) -> dict[int, AgendaItemState]:
+    return {order: replace(item, unannounced=False, as_posted=None) for order, item in state.items.items()}
+
+
+def apply_item_added(state: MeetingState, said: MeetingEntry) -> MeetingState:
+    """Add an agenda item; one added after the notice may be discussed but not voted on."""
+    require_meeting_not_over(state)
+    fact = said.payload
+    require(fact["order"] == state.next_order, _("议题的次序不对。"))
+    require(fact["title"], _("请写议题。"))
+    about, purpose = fact["about"], fact.get("purpose", "")
+    require(not about or all(item.about != about for item in state.items.values()), _("这件事已经在议题里了。"))
+    require(not purpose or purpose in PURPOSES, _("请选这个议题是通报、听意见、表决还是评议。"))
+    item = AgendaItemState(
+        fact["title"], about, purpose=purpose, unannounced=bool(state.notices), subject=fact.get("subject", "")
+    )
+    item = replace(item, earlier=tuple((number, order) for number, order in fact.get("earlier", ())))
+    return replace(state, items={**state.items, fact["order"]: item})
+
+
+def apply_item_classified(state: MeetingState, said: MeetingEntry) -> MeetingState:
+    """Set an agenda item's subject, prior party discussion and mandate."""
+    require_meeting_not_over(state)
+    fact = said.payload
+    item = get_agenda_item(state, fact["order"])
+    require(not item.disposition, _("这个议题已经有结果了。"))
+    require(fact["subject"] in SUBJECTS, _("请选是哪一类事。"))
+    party_on, until = (date.fromisoformat(fact[name]) if fact[name] else None for name in ("party_on", "mandate_until"))
+    require(party_on is None or party_on <= to_local_date(said.at), _("党组织讨论的日子不能在将来。"))
+    after = replace(
+        item,
+        subject=fact["subject"],
+        party_on=party_on,
+        party_record=fact["party_record"],
+        mandate=fact["mandate"],
+        mandate_until=until,
+    )
+    return replace(state, items={**state.items, fact["order"]: after})
+
+
+def apply_consent_noted(state: MeetingState, said: MeetingEntry) -> MeetingState:
+    """Set whether all parties consent to a public mediation."""
+    return replace(state, consented=said.payload["given"])
+
+
+def apply_material_sent(state: MeetingState, said: MeetingEntry) -> MeetingState:
+    """Add reading material to an agenda item; the latest addition counts as the time of sending."""
+    require_meeting_not_over(state)
+    fact = said.payload
+    item = get_agenda_item(state, fact["order"])
+    require(fact["text"] or fact["files"], _("请写材料的内容，或者选一个文件。"))
+    at = parse_entry_datetime(fact["handed_at"]) if "handed_at" in fact else said.at
+    require(at <= said.at, _("发材料的时间不能在将来。"))
+    sent = replace(
+        item,
+        material_at=at,
+        material="\n\n".join(part for part in (item.material, fact["text"]) if part),
+        files=(*item.files, *fact["files"]),
+    )
+    return replace(state, items={**state.items, fact["order"]: sent})
+
+
+def apply_added_to_roll(state: MeetingState, said: MeetingEntry) -> MeetingState:
+    """Add lines to a meeting's roll of entitled people."""
+    require_meeting_not_over(state)
+    require(said.payload["lines"], _("名单是空的。"))
+    roll = dict(state.roll)
+    for line in said.payload["lines"]:
+        require(line["listed"] not in roll, _("名单上已经有了。"))
+        roll[line["listed"]] = RollLineState(line["capacity"], affected=line["affected"])
+    return replace(state, roll=roll)
+
+
+def apply_removed_from_roll(state: MeetingState, said: MeetingEntry) -> MeetingState:
+    """Remove a line from a meeting's roll, unless somebody is signed in for it."""
+    require_meeting_not_over(state)
+    name = said.payload["listed"]
+    require(name in state.roll, _("名单上没有这一位。"))
+    require(all(seat.listed != name for seat in state.sitting_seats.values()), _("已经签到的人不能从名单上去掉。"))
+    return replace(state, roll={uuid: line for uuid, line in state.roll.items() if uuid != name})
+
+
+def apply_invitation_sent(state: MeetingState, said: MeetingEntry) -> MeetingState:
+    """Add the invitation of an office holder or a unit to a meeting's state."""
+    require_meeting_not_over(state)
+    fact = said.payload
+    require(bool(fact["office"]) != bool(fact["unit"]), _("请选一位任职的人，或者一个单位。"))
+    guest = InvitationState(fact["office"], fact["unit"])
+    require(
+        all((one.office, one.unit) != (guest.office, guest.unit) for one in state.invited.values()),
+        _("已经请过了。"),
+    )
+    return replace(state, invited={**state.invited, fact["invited"]: guest})
+
+
+def apply_invitation_answered(state: MeetingState, said: MeetingEntry) -> MeetingState:
+    """Set an invitation's answer; a later answer replaces an earlier one until the meeting ends."""
+    require_meeting_not_over(state)
+    fact = said.payload
+    guest = state.invited.get(fact["invited"])
+    require(guest is not None, _("没有请过这一位。"))
+    assert guest is not None  # noqa: S101  asked just above
+    require(fact["answer"] in ANSWERS, _("请选来、派人来，或者不来。"))
+    words = fact["words"]["sealed"] if fact["words"] else ""
+    after = replace(guest, answer=fact["answer"], words=words)
+    return replace(state, invited={**state.invited, fact["invited"]: after})
+
+
+def apply_notice_posted(state: MeetingState, said: MeetingEntry) -> MeetingState:
+    """Record a posting of a meeting's notice; only the first posting must meet the notice period."""
+    require_meeting_not_over(state)
+    fact = said.payload
+    posted_at = parse_entry_datetime(fact["posted_at"])
+    require(posted_at <= said.at, _("贴通知的时间不能在将来。"))
+    require(posted_at >= said.at - MAX_TIME_BACK, _("贴通知的时间太早了，请检查年份。"))
+    require(fact["where"], _("请写贴在哪里。"))
+    require(state.phase is MeetingPhase.NOTICED and state.starts_at is not None, _("还没有定开会的时间和地点。"))
+    procedure = state.procedure
+    if procedure is not None and not state.notices:
+        require_no_blocking_violations(list_action_violations(procedure, state, "notice", posted_at))
+    # A notice posted in time also announces the items added since an earlier one, so they may be voted on.
+    in_time = procedure is None or not describe_late_meeting_notice(procedure, state, posted_at)
+    return replace(
+        state,
+        notices=(*state.notices, PostedNotice(posted_at, fact["where"], fact["photo"])),
+        items=_mark_items_announced(state) if in_time else state.items,
+    )

@@ -1,0 +1,51 @@
+"""Helpers shared by the staff pages of meetings, such as finding a meeting that the viewer manages."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+from django import forms
+from django.db.models import Q, QuerySet
+
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.groups.models import Group
+from mulin.core.meetings.models import Meeting
+from mulin.core.places.models import Place
+from mulin.core.places.queries import list_communities
+from mulin.core.web.pages import Request
+from mulin.core.web.submit import refusal_as_form_error
+
+PAGE_SIZE = 25
+
+
+def get_managed_meeting_or_404(request: Request, number: str) -> Meeting:
+    """Return the meeting with a register number if the viewer manages it; raise 404 otherwise."""
+    rows = Meeting.objects.select_related("thread", "place", "convenor")
+    row = gate.get_visible_or_404(rows, request.viewer, "read", thread__number=number)
+    gate.require_permission(request.viewer, "keep", row)
+    return row
+
+
+def list_groups_near_meeting(row: Meeting) -> QuerySet[Group]:
+    """List the active organisations of a meeting's community and of the sub-district."""
+    root = row.place_path.partition("/")[0] + "/"
+    here = Q(place_path__startswith=row.place_path) | Q(place_path=root)
+    return Group.objects.filter(here, ended_on=None).order_by("place_path", "pk")
+
+
+def submit_form_action(form: forms.Form, act: Callable[[dict[str, Any]], object]) -> bool:
+    """Run an action with a valid form's data and return whether it succeeded; a refusal becomes a form error."""
+    if not form.is_valid():
+        return False
+    with refusal_as_form_error(form):
+        act(form.cleaned_data)
+        return True
+    return False
+
+
+def find_viewer_community(viewer: Viewer) -> Place | None:
+    """Return the one community where the viewer calls meetings; None for the office, or with several or none."""
+    paths = {grant.path for grant in viewer.grants if grant.verb == "meeting.call"}
+    return list_communities().filter(path=paths.pop()).first() if len(paths) == 1 else None

@@ -1,0 +1,98 @@
+"""Pasting a WeChat sign-up chain (接龙) into a meeting's roll."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from django import forms
+from django.contrib import messages
+from django.http import HttpResponse
+from django.shortcuts import redirect
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.core.gate import Viewer
+from mulin.core.meetings import actions, queries
+from mulin.core.meetings.models import Capacity, Meeting
+from mulin.core.meetings.rules.procedure import ELIGIBLE
+from mulin.core.meetings.views.page_context import get_managed_meeting_or_404
+from mulin.core.meetings.views.record import build_meeting_link
+from mulin.core.people.guests import GuestDetails, get_or_create_guest
+from mulin.core.people.models import Person
+from mulin.core.people.pasted_lists import SignUpListMember
+from mulin.core.people.pasting_desk import serve_signup_paste_page
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import ActionSubject
+
+
+@dataclass(frozen=True)
+class RollPasteTarget:
+    """A meeting's roll as the target of a pasted sign-up chain."""
+
+    meeting: Meeting
+    by: Viewer
+
+    @property
+    def place_path(self) -> str:
+        """Return the path of the meeting's community or sub-district."""
+        return self.meeting.place_path
+
+    def _build_action_kwargs(self) -> dict[str, Any]:
+        return {"number": self.meeting.thread.number, "by": self.by, "now": timezone.now()}
+
+    def list_members(self) -> list[SignUpListMember]:
+        """Return every line of the meeting's roll."""
+        return [
+            SignUpListMember(row.person, row.name, row.line_key)
+            for row in self.meeting.roll.select_related("person").order_by("pk")
+        ]
+
+    def add_party(self, party: Sequence[Person | GuestDetails], line_key: str, options: Mapping[str, Any]) -> None:
+        """Add residents to the roll in the chosen capacity, and guests without a vote: a nickname earns none."""
+        how = self._build_action_kwargs()
+        lines = [
+            actions.NewRollLine(options["capacity"], who)
+            if isinstance(who, Person)
+            else actions.NewRollLine(
+                Capacity.GUEST,
+                get_or_create_guest(name=who.name, phone=who.phone, place_path=self.place_path, now=how["now"]),
+            )
+            for who in party
+        ]
+        added = actions.add_to_roll(lines=lines, **how)
+        self.meeting.roll.filter(uuid__in=[row.uuid for row in added]).update(line_key=line_key)
+
+    def remove_party(self, line_key: str) -> None:
+        """Remove from the roll the people who came from one pasted line."""
+        for row in self.meeting.roll.filter(line_key=line_key).order_by("pk"):
+            actions.remove_from_roll(listed=row.uuid, **self._build_action_kwargs())
+
+
+@declare_page_access(verb="meeting.call", post=True)
+def paste_meeting_signups(request: Request, number: str) -> HttpResponse:
+    """Show and handle the page for pasting a WeChat sign-up chain (接龙) into a meeting's roll."""
+    row = get_managed_meeting_or_404(request, number)
+    state = queries.load_meeting_state(row)
+    voting = ELIGIBLE[state.procedure.eligible] if state.procedure else frozenset()
+    if (
+        state.procedure and state.procedure.quorum and not state.roll
+    ):  # the quorum would be counted from those who happened to sign up
+        messages.warning(request, _("这个会按应到名单算法定人数。请先登记应到名单，再粘贴接龙。"))
+        return redirect("meetings:roll", number)
+    # Where there are votes, writing one's name in a group gives none unless the worker says so.
+    codes = (
+        [Capacity.GUEST, *(code for code in Capacity if code in voting)]
+        if voting
+        else [Capacity.RESIDENT, Capacity.GUEST]
+    )
+    capacity = forms.ChoiceField(label=_("居民的参会身份"), choices=[(code.value, code.label) for code in codes])
+    subject = ActionSubject(
+        title=_("应到名单"), url=reverse("meetings:roll", args=[number]), number=number, parent=build_meeting_link(row)
+    )
+    note = _("来宾和同行的人都记作列席。姓名不公开。")
+    return serve_signup_paste_page(
+        request, subject, RollPasteTarget(row, request.viewer), note=note, options={"capacity": capacity}
+    )

@@ -1,0 +1,174 @@
+"""Action pages that create a meeting, set its time and room, and cancel it."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any
+
+from django.contrib import messages
+from django.http import HttpResponse
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.core.groups.models import GroupKind
+from mulin.core.meetings import actions, queries, rules
+from mulin.core.meetings.actions.convening import find_applicable_procedure
+from mulin.core.meetings.actions.scheduling import ACCEPTING_ANSWERS, compute_meeting_version
+from mulin.core.meetings.forms.scheduling import (
+    CallMeetingForm,
+    CancelMeetingForm,
+    NewMeetingForm,
+    get_procedure_choice,
+)
+from mulin.core.meetings.models import Meeting
+from mulin.core.meetings.queries.electorate import count_electorate
+from mulin.core.meetings.rules.legal_limits import is_notice_period_statutory
+from mulin.core.meetings.rules.procedure_text import list_procedure_figures
+from mulin.core.meetings.rules.validity import describe_late_meeting_notice, describe_short_notice_period
+from mulin.core.meetings.views.listing import TITLE
+from mulin.core.meetings.views.page_context import (
+    find_viewer_community,
+    get_managed_meeting_or_404,
+    list_groups_near_meeting,
+)
+from mulin.core.meetings.views.record import build_meeting_subject
+from mulin.core.places import bookings
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.queries import list_permitted_places
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import require
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import Action, ActionSubject, serve_action
+
+
+@declare_page_access(verb="meeting.call", post=True)
+def add_meeting(request: Request) -> HttpResponse:
+    """Show and handle the form that creates a meeting which no matter requested."""
+    viewer, now = request.viewer, timezone.now()
+    places, own, way = (
+        list_permitted_places(viewer, "meeting.call"),
+        find_viewer_community(viewer),
+        request.GET.get("way", ""),
+    )
+    offered = queries.list_procedures_in_force(to_local_date(now), own.path if own else "")
+    chosen = next((one for one in offered if one.code == way), None)
+
+    def create(form: NewMeetingForm) -> str:
+        row = actions.create_meeting(by=viewer, now=now, **form.cleaned_data)
+        return reverse("meetings:call", args=[row.thread.number])
+
+    subject = ActionSubject(
+        title=TITLE,
+        url=reverse("meetings:desk"),
+        facts="meetings/new_facts.html",
+        context=lambda: {"rules": chosen, "figures": list(list_procedure_figures(chosen)) if chosen else []},
+    )
+    action = Action(
+        _("新建会议"),
+        create,
+        lambda *sent: NewMeetingForm(
+            *sent, places=places, procedures=offered, initial={"place": places.first(), "way": way}
+        ),
+        note=_("会议名称会公开，请不要写居民姓名。下一步确定时间和地点。"),
+        success="",
+    )
+    return serve_action(request, subject, action)
+
+
+def _require_statutory_notice_period(data: dict[str, Any], state: rules.MeetingState, now: datetime) -> None:
+    """Refuse a new meeting day that leaves less than the legal notice period, as a call is published at once.
+
+    Meetings in the past are entered from paper and are not checked.
+    """
+    starts_at = data["starts_at"]
+    procedure = find_applicable_procedure(state, data["procedure"], starts_at) or rules.NO_PROCEDURE
+    unchanged = (starts_at, procedure, "") == (state.starts_at, state.procedure, state.urgent)
+    if starts_at > now and is_notice_period_statutory(procedure) and not (unchanged or data["particulars"].urgent):
+        late = describe_short_notice_period(procedure, starts_at, now)
+        require(not late, late)
+
+
+def _build_call_form(row: Meeting, state: rules.MeetingState, now: datetime, *sent: Any) -> CallMeetingForm:
+    initial = {
+        "way": get_procedure_choice(row),
+        "title": row.title,
+        "starts_at": row.starts_at,
+        "room": row.room,
+        "hours": row.hours,
+        "convenor": row.convenor
+        or list_groups_near_meeting(row).filter(kind=GroupKind.COMMITTEE, place_path=row.place_path).first(),
+        "entitled": state.entitled or None,
+        "notice": row.notice,
+        **{name: getattr(state, name) or None for name in ("urgent", "part", "women", "area")},
+        "based_on": compute_meeting_version(row),
+    }
+    parts = Place.objects.filter(path__startswith=row.place_path).exclude(kind=Kind.DOOR).order_by("path")
+    procedures = queries.list_procedures_in_force(to_local_date(now))
+    form = CallMeetingForm(
+        *sent, groups=list_groups_near_meeting(row), parts=parts, procedures=procedures, initial=initial
+    )
+    if form.chosen.eligible in ("residents", "households") and (state.part or not form.chosen.of_part):
+        hint = _("登记的成年人有 %(adults)s 位，共 %(households)s 户；有名单就按名单算")
+        form.fields["entitled"].help_text = hint % count_electorate(state.part or row.place_path, to_local_date(now))
+    return form
+
+
+@declare_page_access(verb="meeting.call", post=True)
+def edit_meeting_schedule(request: Request, number: str) -> HttpResponse:
+    """Edit a meeting's time, room and notice; a colleague's concurrent edit is shown beside the input."""
+    row, now = get_managed_meeting_or_404(request, number), timezone.now()
+    state = queries.load_meeting_state(row)
+
+    def save_call(form: CallMeetingForm) -> None:
+        data, coming = form.cleaned_data, row.invitations.filter(answer__in=ACCEPTING_ANSWERS)
+        before = coming.count()
+        outdated = data["based_on"] not in (
+            "",
+            compute_meeting_version(row),
+        )  # the action says so, and that comes first
+        if not data.pop("posted", False) and not outdated:
+            _require_statutory_notice_period(data, state, now)
+        actions.call_meeting(number=number, by=request.viewer, now=now, **data)
+        called, said = queries.load_meeting_state(row), _("已保存。通知可以打印张贴。")
+        late = not called.notices and describe_late_meeting_notice(called.procedure or rules.NO_PROCEDURE, called, now)
+        if late and form.chosen.notice_days:
+            said = _("已保存。如果通知还没有张贴，需要改期。")
+            messages.warning(request, late)
+        messages.success(request, said, extra_tags=f"draft-meeting-{number}")
+        if coming.count() < before:
+            messages.warning(request, _("时间已变更，答复参加的人员需要在“邀请参会”里重新确认。"))
+
+    subject = build_meeting_subject(
+        row,
+        lambda: {
+            "rooms": bookings.list_bookable_rooms(to_local_date(now)).filter(place_path__startswith=row.place_path),
+            "earliest": queries.compute_earliest_meeting_day(state.procedure, now=now),
+        },
+    )
+    action = Action(
+        _("修改时间地点") if row.starts_at else _("安排会议"),
+        save_call,
+        lambda *sent: _build_call_form(row, state, now, *sent),
+        note=_("时间、地点和通知内容会立即公开，并通知相关居民。"),
+        success="",
+        button=_("保存并公布"),
+        intro="meetings/call_intro.html",
+        draft=f"meeting-{number}",
+    )
+    return serve_action(request, subject, action)
+
+
+@declare_page_access(verb="meeting.call", post=True)
+def confirm_meeting_cancellation(request: Request, number: str) -> HttpResponse:
+    """Show and handle the form that cancels a meeting."""
+    subject = build_meeting_subject(get_managed_meeting_or_404(request, number))
+    action = Action(
+        _("取消会议"),
+        lambda form: actions.cancel_meeting(number=number, by=request.viewer, now=timezone.now(), **form.cleaned_data),
+        CancelMeetingForm,
+        note=_("原因会公开，取消后不能恢复。仍需上会的事项会转入新的会议。"),
+        success=_("会议已取消。"),
+        button=_("确认取消会议"),
+    )
+    return serve_action(request, subject, action)

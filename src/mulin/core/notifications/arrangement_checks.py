@@ -1,0 +1,293 @@
+"""The registry of arrangements and their dependencies, and the check that each can be kept. See docs/deadlines.md."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Callable, Collection, Iterable, Mapping
+from dataclasses import dataclass, field, replace
+from datetime import date, datetime, timedelta
+from operator import attrgetter
+from typing import Final, Literal
+from uuid import UUID
+
+from django.db import transaction
+from django.db.models import Model, Q, QuerySet, TextField, Value
+from django.db.models.functions import Concat
+from django.http import Http404
+from django.urls import reverse
+from django.utils.functional import Promise
+
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.notifications import actions, delivery_records, direct_recipients, kinds, private_notices
+from mulin.core.notifications.actions import Addressee, MessageDetails
+from mulin.core.notifications.kinds import MessageWording
+from mulin.core.notifications.models import DATE_KIND_PREFIX, DELIVERED_OUTCOMES, Notification, Setback
+from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
+from mulin.core.people.models import Person
+from mulin.core.records import tasks
+from mulin.core.records.days import to_local_date
+from mulin.core.registry import Registry
+
+Cause = Setback.Cause
+LEFT_BEHIND: Final = ""  # in place of a cause: what the arrangement is a part of has moved or is off
+DependencyKey = tuple[type[Model], int | None]  # a model and a primary key
+SETBACK_KIND = kinds.NotificationKind("setback", at_once=True)
+TIME_TO_HANDLE = timedelta(days=2)
+
+
+@dataclass(frozen=True)
+class Obstacle:
+    """The reason why an arrangement cannot be kept; without a `warning` for its people it is only a task."""
+
+    cause: Cause | Literal[""]
+    warning: MessageWording | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class Arrangement:
+    """An upcoming appointment or service that people were promised.
+
+    `title` and `detail` are shown to whoever changes what it `rests_on`, so they name no resident. `url` is
+    the staff page on which it is fixed. `people` is called only when there is or was an obstacle. Those who
+    got a warning get the `all_clear` when it holds again, or the one in `all_clear_after` for its cause.
+    `others` are warned like `people`: addressees without a person's record, each with the app that knows them.
+    """
+
+    key: str
+    title: str
+    day: date
+    place_path: str
+    url: str
+    rests_on: Collection[DependencyKey]
+    detail: str | Promise = ""
+    obstacle: Obstacle | None = None
+    people: Callable[[], Iterable[Person]] = tuple
+    others: Callable[[], Iterable[tuple[str, Addressee]]] = tuple
+    all_clear: MessageWording | None = None
+    all_clear_after: Mapping[str, MessageWording] = field(default_factory=dict)
+    link: str = ""
+
+
+@dataclass(frozen=True)
+class ArrangementWatch:
+    """One app's arrangements; their setbacks become the task `name` for holders of the permission `verb`.
+
+    `list_arrangements(now)` only reads, in a fixed number of queries.
+    """
+
+    name: str
+    title: str | Promise
+    verb: str
+    list_arrangements: Callable[[datetime], Iterable[Arrangement]]
+
+
+_watches: Registry[str, ArrangementWatch] = Registry()
+
+
+def register(watch: ArrangementWatch) -> None:
+    """Register an app's arrangements for checking, in `AppConfig.ready`."""
+    _watches.add(watch.name, watch)
+    kinds.register(SETBACK_KIND)
+    tasks.register(
+        tasks.TaskType(
+            name=watch.name,
+            title=watch.title,
+            verb=watch.verb,
+            rows=lambda viewer, _now: Setback.objects.filter(
+                viewer.build_scope_filter(watch.verb), watch=watch.name, handled_at=None
+            ),
+            day="due_on",
+            text=Concat("cause", Value(" "), "title", output_field=TextField()),
+            refine=_add_cause_label,
+            key="uuid",
+            url=lambda key: reverse("notifications:setback", args=[UUID(key)]),
+            covers=("notifications.Setback.due_on",),
+            icon="triangle-alert",
+        )
+    )
+
+
+def _add_cause_label(task: tasks.Task, _today: date) -> tasks.Task:
+    cause, _space, title = task.text.partition(" ")
+    return replace(task, text=f"{title} · {Setback.describe_cause(cause)}")
+
+
+class SetbackPolicy:
+    """Policy for setbacks: open to holders of the watch's permission at the setback's place."""
+
+    def visible(self, rows: QuerySet[Setback], viewer: Viewer, purpose: str) -> QuerySet[Setback]:  # noqa: ARG002
+        hers = Q(pk__in=[])
+        for watch in _watches.values():
+            hers |= Q(viewer.build_scope_filter(watch.verb), watch=watch.name)
+        return rows.filter(hers)
+
+    def may(self, viewer: Viewer, verb: str, row: Setback) -> bool:  # noqa: ARG002
+        return row.watch in _watches and viewer.can(_watches[row.watch].verb, row.place_path)
+
+
+def register_setback_policy() -> None:
+    gate.register(Setback, SetbackPolicy())
+
+
+def get_dependency_key(row: Model) -> DependencyKey:
+    """Return a row's model and primary key, as listed in an arrangement's `rests_on`."""
+    return type(row), row.pk
+
+
+def format_setback_reference(key: str) -> str:
+    """Return the reference under which people are notified of an arrangement's setbacks."""
+    return private_notices.format_arrangement_reference("BG", UUID(bytes=hashlib.sha256(key.encode()).digest()[:16]))
+
+
+def build_opening_hours_obstacle(title: str, room: str) -> Obstacle:
+    """Return the obstacle for a room no longer open at the time; it names no date, so it is sent once."""
+    text = f"“{title}”：{room}的开放时间改了，原定的时间可能不开门。去以前请先打电话问社区。"
+    return Obstacle(
+        Cause.ROOM_HOURS, MessageWording(text, ShortMessage("场地可能不开门，去以前请先打电话", title=title))
+    )
+
+
+def build_opening_hours_all_clear(title: str, room: str) -> dict[str, MessageWording]:
+    """Return the all-clear after an opening-hours warning; it avoids "as usual", as the date may have moved."""
+    text = f"“{title}”：{room}到时候开门，请按最近通知的时间来。"
+    return {Cause.ROOM_HOURS: MessageWording(text, ShortMessage("场地开门，请按最近通知的时间来", title=title))}
+
+
+def list_all_arrangements(now: datetime) -> list[tuple[ArrangementWatch, Arrangement]]:
+    """Return the upcoming arrangements of every app, soonest first."""
+    found = [(watch, one) for watch in _watches.values() for one in watch.list_arrangements(now)]
+    return sorted(found, key=lambda pair: (pair[1].day, pair[1].title, pair[1].key))
+
+
+def list_dependent_arrangements(rows: Iterable[Model], now: datetime) -> list[tuple[ArrangementWatch, Arrangement]]:
+    """Return the arrangements that depend on any of the given rows."""
+    bases = set(map(get_dependency_key, rows))
+    return [pair for pair in list_all_arrangements(now) if not bases.isdisjoint(pair[1].rests_on)]
+
+
+def check_arrangements(*, now: datetime, only: str = "", on: Model | None = None) -> list[Setback]:
+    """Check that each arrangement can be kept; open and close setbacks, notify people, return the new ones.
+
+    An action narrows it to `only` one watch and to what depends `on` the row it changed. It writes only what
+    differs, so it is safe to repeat.
+    """
+    raised = []
+    for watch in [_watches[only]] if only else _watches.values():
+        known = {row.key: row for row in Setback.objects.filter(watch=watch.name)}
+        for one in watch.list_arrangements(now):
+            row = known.pop(one.key, None)
+            if (row or one.obstacle) and (on is None or get_dependency_key(on) in one.rests_on):
+                is_new = one.obstacle is not None and (row is None or row.cause != one.obstacle.cause)
+                # Compare before opening a transaction, so that an unchanged setback takes no lock.
+                if is_new or (row and _is_setback_outdated(row, one)):
+                    with transaction.atomic():
+                        row = _sync_setback_row(watch, one, now)
+                raised += [row] if is_new and row else []
+        if known and on is None:  # over, cancelled or moved: its own app has said so
+            with transaction.atomic():
+                private_notices.withdraw_pending_notes([format_setback_reference(key) for key in known], now=now)
+                Setback.objects.filter(pk__in=[row.pk for row in known.values()]).delete()
+    return raised
+
+
+def _build_setback_columns(one: Arrangement) -> dict[str, str]:
+    return {"title": one.title[:200], "url": one.url, "place_path": one.place_path}
+
+
+def _is_setback_outdated(row: Setback, one: Arrangement) -> bool:
+    moved = any(getattr(row, name) != value for name, value in _build_setback_columns(one).items())
+    return one.obstacle is None or moved or any(_diff_setback_messages(row, one))
+
+
+def _sync_setback_row(watch: ArrangementWatch, one: Arrangement, now: datetime) -> Setback | None:
+    """Create, update or delete an arrangement's setback; the row lock serialises requests and the scheduler."""
+    rows, today = Setback.objects.select_for_update(), to_local_date(now)
+    if one.obstacle is None:
+        if row := rows.filter(watch=watch.name, key=one.key).first():
+            _sync_setback_messages(row, one, now)
+            row.delete()
+        return None
+    state = {
+        "cause": one.obstacle.cause,
+        "due_on": max(today, min(one.day, today + TIME_TO_HANDLE)),
+        "handled_at": None,
+    }
+    row, _made = rows.get_or_create(
+        watch=watch.name, key=one.key, defaults={**state, **_build_setback_columns(one), "since": now}
+    )
+    for name, value in (_build_setback_columns(one) | (state if row.cause != one.obstacle.cause else {})).items():
+        setattr(row, name, value)
+    row.save()
+    _sync_setback_messages(row, one, now)
+    return row
+
+
+def _identify_recipient(message: Notification) -> int | str:
+    return message.person_id or message.number
+
+
+def _list_invited_after_warning(warnings: list[Notification], link: str) -> set[int | str]:
+    """Return the people who got a date for the same event after a warning, and may think it is lifted."""
+    warned_at = {_identify_recipient(message): message.done_at for message in warnings if message.done_at}
+    theirs = Q(person__in={one.person_id for one in warnings}) | Q(number__in={one.number for one in warnings})
+    dated = Notification.objects.filter(theirs, link=link, outcome__in=DELIVERED_OUTCOMES)
+    dated = dated.filter(Q(kind__startswith=DATE_KIND_PREFIX) | Q(short__form=TemplateKind.DATE.value))
+    heard_at = ((person or number, at) for person, number, at in dated.values_list("person", "number", "done_at"))
+    return {key for key, at in heard_at if at and at > warned_at.get(key, at)}
+
+
+def _diff_setback_messages(row: Setback, one: Arrangement) -> tuple[list[int], list[tuple[Addressee, Notification]]]:
+    """Return a setback's pending messages that are no longer true, and the unsaved ones that are missing."""
+    warning = one.obstacle.warning if one.obstacle else None
+    wording, about = warning or one.all_clear_after.get(row.cause, one.all_clear), format_setback_reference(one.key)
+    messages = list(Notification.objects.filter(about=about).order_by("pk"))
+    # An all-clear is owed for any warning that may have arrived, also one from an earlier time of the same trouble.
+    found = [message for message in messages if not warning or message.done_at is None or message.at >= row.since]
+    if not (found or warning):
+        return [], []
+    text = wording.text if wording else ""
+    heard = [
+        message
+        for message in found
+        if message.outcome in DELIVERED_OUTCOMES or (not warning and message.announced_at and message.text != text)
+    ]
+    knows = {_identify_recipient(message): message.text for message in heard}
+    if warning and knows and one.link:
+        knows |= dict.fromkeys(_list_invited_after_warning(heard, one.link), "")
+    people = sorted((person for person in one.people() if not (warning and person.left_on)), key=attrgetter("pk"))
+    details, missing = (
+        MessageDetails(kind=SETBACK_KIND.name, short=wording.short if wording else None, link=one.link),
+        {},
+    )
+    for app, draft in [
+        *((direct_recipients.APP, direct_recipients.build_person_addressee(person)) for person in people),
+        *one.others(),
+    ]:
+        new = actions.build_notification(app, draft, about, text, details)
+        key = _identify_recipient(new)
+        if wording and (warning or key in knows) and knows.get(key) != text:
+            missing[key] = draft, new
+    outdated = []
+    for message in found:
+        if message.done_at is None:
+            key = _identify_recipient(message)
+            if key in missing and message.text == text:
+                del missing[key]
+            else:
+                outdated.append(message.pk)
+    return outdated, list(missing.values())
+
+
+def _sync_setback_messages(row: Setback, one: Arrangement, now: datetime) -> None:
+    outdated, missing = _diff_setback_messages(row, one)
+    delivery_records.lapse_waiting(Notification.objects.filter(pk__in=outdated), now)
+    if missing:
+        actions.save_routed_notifications(missing, now)
+
+
+def mark_setback_handled(*, setback: Setback, by: Viewer, now: datetime) -> None:
+    """Remove a setback from the tasks although its cause remains; a new cause makes it a task again."""
+    if not gate.has_permission(by, "handle", setback):
+        raise Http404
+    Setback.objects.filter(pk=setback.pk, handled_at=None).update(handled_at=now)

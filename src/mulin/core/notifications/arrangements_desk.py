@@ -1,0 +1,109 @@
+"""Staff pages that show which arrangements depend on a record, and those that can no longer be kept."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass, replace
+from datetime import date
+from functools import cache
+from typing import Any
+from uuid import UUID
+
+from django.contrib import messages
+from django.db.models import Model
+from django.http import HttpResponse
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.notifications import arrangement_checks
+from mulin.core.notifications.models import DELIVERED_OUTCOMES, Notification, Setback
+from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import Action, Link, Record, build_due_cell, serve_record
+
+MOST_NAMED = 5
+
+
+@dataclass(frozen=True)
+class DependentArrangementRow:
+    """One row of `workbench/dependents.html`; `href` is empty if the viewer may not open it."""
+
+    title: str
+    detail: str
+    day: date
+    href: str
+
+
+def build_dependent_rows(viewer: Viewer, rows: Iterable[Model]) -> list[DependentArrangementRow]:
+    """Return a display row for each arrangement that depends on these records, soonest first."""
+    return [
+        DependentArrangementRow(
+            one.title, str(one.detail), one.day, one.url if viewer.can(watch.verb, one.place_path) else ""
+        )
+        for watch, one in arrangement_checks.list_dependent_arrangements(rows, timezone.now())
+    ]
+
+
+def warn_of_broken_arrangements(request: Request, rows: Iterable[Model]) -> None:
+    """Recheck arrangements after records changed, and warn of the dependent ones that cannot be kept."""
+    now = timezone.now()
+    found = [
+        (one, one.obstacle) for _watch, one in arrangement_checks.list_dependent_arrangements(rows, now) if one.obstacle
+    ]
+    arrangement_checks.check_arrangements(now=now)
+    if found:
+        named = [f"{one.title} · {Setback.describe_cause(obstacle.cause)}" for one, obstacle in found[:MOST_NAMED]]
+        facts = {"count": len(found), "named": _("；").join(named)}
+        messages.warning(request, _("受影响的安排（%(count)s）已列入待办：%(named)s") % facts)
+
+
+def add_dependency_check(request: Request, action: Action, *rows: Model) -> Action:
+    """Wrap an action so that its page lists the arrangements depending on its rows, rechecked afterwards."""
+
+    def run(form: Any) -> object:
+        result = action.run(form)
+        warn_of_broken_arrangements(request, rows)
+        return result
+
+    return replace(action, run=run, dependents=cache(lambda: build_dependent_rows(request.viewer, rows)))
+
+
+@declare_page_access(signed_in=True, post=True)
+def show_setback(request: Request, uuid: UUID) -> HttpResponse:
+    """Show why an arrangement cannot be kept and how many people know, with a link to fix it."""
+    viewer, now = request.viewer, timezone.now()
+    row = gate.get_visible_or_404(Setback.objects.all(), viewer, "read", uuid=uuid)
+    sent = Notification.objects.filter(about=arrangement_checks.format_setback_reference(row.key), at__gte=row.since)
+
+    def mark_handled(_form: object) -> str:
+        arrangement_checks.mark_setback_handled(setback=row, by=viewer, now=now)
+        return reverse("desk")
+
+    record = Record(
+        title=row.title,
+        url=request.path,
+        parent=Link(_("待办"), reverse("desk")),
+        template="notifications/setback.html",
+        facts="notifications/setback_facts.html",
+        context=lambda: {
+            "setback": row,
+            "due": build_due_cell(row.due_on, to_local_date(now)),
+            "heard": sent.filter(outcome__in=DELIVERED_OUTCOMES).values("person").distinct().count(),
+            "waiting": sent.filter(done_at=None).count(),
+            "wording": sent.filter(outcome__in=["", *DELIVERED_OUTCOMES])
+            .order_by("pk")
+            .values_list("text", flat=True)
+            .last(),
+        },
+    )
+    handled = Action(
+        _("标为已处理"),
+        mark_handled,
+        offered=row.handled_at is None,
+        note=_("只从待办里移除，不改动安排，也不另发通知。原因变了会再提醒。"),
+        icon="check",
+    )
+    return serve_record(request, record, {"handled": handled}, next_step=Link(_("去调整"), row.url, "pencil-line"))

@@ -1,0 +1,135 @@
+"""Pure functions that fill a provider's message template without truncating anything."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass, replace
+
+from mulin.core.notifications.message import CONTENT, WILL_CALL, Message
+from mulin.core.notifications.template_fields import TemplateKind
+
+Accepts = Callable[[str, str, str], bool]  # the template's name for a variable, our name, and the value
+PAUSE = re.compile(r"(?<=[。；！？，：;])")
+OPEN_LINK = "有新消息，请点开看全文"
+MORE = "，另有说明"
+FILLERS = ("-", "无", "0")  # providers refuse an empty value; one of these suits each type
+
+
+@dataclass(frozen=True)
+class Template:
+    """A provider-approved template, with the Mulin variable that fills each of its variables.
+
+    `dedicated`: its fixed text says what happened, because it serves one kind of event.
+    """
+
+    code: str
+    variables: Mapping[str, str]
+    dedicated: bool = False
+
+    def uses_variables(self, *ours: str) -> bool:
+        """Return whether each of the given Mulin variables fills one of the template's variables."""
+        return set(ours) <= set(self.variables.values())
+
+
+def _collapse_to_one_line(text: str) -> str:
+    return " ".join(text.split())
+
+
+def _join_sentences(*parts: str) -> str:
+    text = ""
+    for part in filter(None, parts):
+        text += f"。{part}" if text and text[-1] not in "。！？：；，" else part
+    return text
+
+
+def _list_text_splits(text: str, template: Template, typed_from: int) -> Iterator[dict[str, str]]:
+    """Yield the ways to divide a text over `news` and `note`: between sentences, or at a comma in typed text."""
+    names, text = [name for name in ("news", "note") if template.uses_variables(name)], text.removesuffix("。")
+    if not text:
+        yield {}
+    elif names:
+        yield {names[0]: text}
+        cuts = [pause.start() for pause in PAUSE.finditer(text)] if len(names) > 1 else []
+        for cut in reversed(cuts):
+            if cut < len(text) and (cut > typed_from or text[cut - 1] in "。；！？"):
+                yield {"news": text[:cut].rstrip("。，；"), "note": text[cut:]}
+
+
+def _list_variable_arrangements(message: Message, template: Template) -> Iterator[dict[str, str]]:
+    """Yield the ways to fill a template's content variables without omitting anything, best first."""
+    ours = {name: _collapse_to_one_line(message.variables.get(name, "")) for name in CONTENT}
+    typed = [name for name in ("when", "was", "place") if ours[name]]
+    bodies = []
+    if ours["event"] and template.uses_variables(*(name for name in typed if name != "was")):
+        was = f"原定{ours['was']}" if ours["was"] and not template.uses_variables("was") else ""
+        if not template.uses_variables("event") and not (template.dedicated and message.form == TemplateKind.CANCELLED):
+            bodies.append(_join_sentences(ours["event"], was))
+        if template.uses_variables("event") or template.dedicated:
+            bodies.append(was)
+    bodies.append(ours["news"])
+    # Each way of naming the subject: what goes into `title`, and what goes before the news.
+    titles = [(ours["title"], "")] if template.uses_variables("title") or not ours["title"] else []
+    titles += [("", f"{ours['title']}：")] if ours["title"] else []
+    if message.own_number and template.uses_variables("number"):
+        titles.append(("", ""))
+    for title, heading in titles:
+        for body in bodies:
+            for texts in _list_text_splits(
+                heading + _join_sentences(body, ours["note"]), template, len(heading + body)
+            ):
+                yield ours | {"title": title, "news": "", "note": ""} | texts
+
+
+def _are_values_accepted(values: Mapping[str, str], template: Template, accepts: Accepts) -> bool:
+    return all(accepts(name, ours, values[ours]) for name, ours in template.variables.items() if values.get(ours))
+
+
+def fit_message_to_template(
+    message: Message, templates: Mapping[str, Template], accepts: Accepts, *, opens_link: bool
+) -> Message:
+    """Return the message with the variables and form of a template that carries all of it.
+
+    If none does, the result is not `whole`: the general template says what fits, or just that there is news.
+    """
+    for form in dict.fromkeys((message.form, TemplateKind.NEWS)):
+        for values in _list_variable_arrangements(message, templates[form]) if form in templates else ():
+            if _are_values_accepted(values, templates[form], accepts):
+                return replace(message, form=form, variables={**message.variables, **values})
+    general = templates[TemplateKind.NEWS]
+    news, note, title = (_collapse_to_one_line(message.variables.get(name, "")) for name in ("news", "note", "title"))
+    notice = OPEN_LINK if opens_link and message.link else WILL_CALL
+    blank = {**message.variables, **dict.fromkeys(CONTENT, "")}
+    for text in [*([f"{news}{MORE}"] if note else []), notice]:
+        shorter = replace(message, variables=blank | {"title": title, "news": text})
+        for values in _list_variable_arrangements(shorter, general):
+            if _are_values_accepted(values, general, accepts):
+                return replace(message, form=TemplateKind.NEWS, variables=blank | values, whole=False)
+    return replace(message, form=TemplateKind.NEWS, variables=blank | {"title": title, "news": notice}, whole=False)
+
+
+def fill_template_variables(message: Message, template: Template, accepts: Accepts) -> dict[str, str]:
+    """Return a template's variables for a fitted message; an empty one gets a filler of its type."""
+    filled = {}
+    for name, ours in template.variables.items():
+        value = _collapse_to_one_line(message.variables.get(ours, ""))
+        stand_ins = ("有新消息",) if ours == "event" else ()
+        choices = (value, *stand_ins, *FILLERS, message.variables["time"])
+        filled[name] = next((one for one in choices if one and accepts(name, ours, one)), FILLERS[0])
+    return filled
+
+
+def split_text_to_fit(text: str, fits: Callable[[str], bool]) -> list[str]:
+    """Break a text into as few pieces as fit, at punctuation where there is any.
+
+    >>> split_text_to_fit("后台停了：十分钟没有动静。备份靠它。", lambda piece: len(piece) <= 13)
+    ['后台停了：十分钟没有动静。', '备份靠它。']
+    """
+    pieces = [""]
+    for clause in filter(None, PAUSE.split(_collapse_to_one_line(text))):
+        for part in [clause] if fits(clause) else clause:
+            if fits(pieces[-1] + part) or not pieces[-1]:
+                pieces[-1] += part
+            else:
+                pieces.append(part)
+    return pieces

@@ -1,0 +1,78 @@
+"""Notifications about private arrangements, such as a visit, which have no register number and can expire."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from uuid import UUID
+
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.notifications import actions, delivery_records, direct_recipients, kinds
+from mulin.core.notifications.actions import MessageDetails
+from mulin.core.notifications.models import DATE_KIND_PREFIX, Channel, Notification
+from mulin.core.people.models import Person
+
+Outcome = Notification.Outcome
+
+
+@dataclass(frozen=True)
+class PersonalNote(MessageDetails):
+    """One text for one person; `about` is a value made by `format_arrangement_reference`."""
+
+    person: Person
+    about: str
+    text: str
+
+
+def format_arrangement_reference(prefix: str, uuid: UUID) -> str:
+    """Return a short reference for an arrangement, shown where other messages have a register number."""
+    return f"{prefix}-{uuid.hex[:12].upper()}"
+
+
+def queue_personal_notes(
+    notes: Sequence[PersonalNote], *, now: datetime, by: Viewer = SYSTEM, rung: bool = False, gone_too: bool = False
+) -> None:
+    """Queue notes for current residents other than the actor; `rung` means the actor has just made the calls.
+
+    With `gone_too`, a note for a person recorded as departed is held in case that record is reverted.
+    """
+    messages, own = [], []
+    for note in notes:
+        acts = str(note.person.uuid) == by.person
+        if (gone_too or note.person.left_on is None) and (not acts or kinds.get_notification_kind(note.kind).on_told):
+            draft = direct_recipients.build_person_addressee(note.person)
+            row = actions.build_notification(direct_recipients.APP, draft, note.about, note.text, note)
+            messages.append((draft, row))
+            own += [row.uuid] if acts else []
+    actions.save_routed_notifications(messages, now)
+    if own:  # she sees the result of her own act, and its app waits to learn that
+        delivery_records.mark_pending_as_delivered(
+            Notification.objects.filter(uuid__in=own), outcome=Outcome.READ, by_ref=by.ref, now=now
+        )
+    if rung:
+        mark_calls_as_made([note.about for note in notes], by_ref=by.ref, now=now)
+
+
+def mark_calls_as_made(about: Sequence[str], *, by_ref: str, now: datetime) -> None:
+    """Mark the pending calls about these references as delivered, after a worker agreed them by telephone."""
+    calls = Notification.objects.filter(about__in=about, way=Channel.CALL)
+    delivery_records.mark_pending_as_delivered(calls, outcome=Outcome.TOLD, by_ref=by_ref, now=now)
+
+
+def mark_told_by_worker(about: Sequence[str], *, by: Viewer, now: datetime) -> None:
+    """Mark all pending messages about these references as delivered by the worker in person."""
+    delivery_records.mark_pending_as_delivered(
+        Notification.objects.filter(about__in=about), outcome=Outcome.TOLD, by_ref=by.ref, now=now
+    )
+
+
+def withdraw_pending_notes(about: Sequence[str], *, now: datetime, kind: str = "") -> None:
+    """Do not pass on what still waits about these, or only that `kind` of it. Dates are left to `appointments`."""
+    rows = Notification.objects.filter(about__in=about).exclude(kind__startswith=DATE_KIND_PREFIX)
+    delivery_records.lapse_waiting(rows.filter(kind=kind) if kind else rows, now)
+
+
+def delete_notifications_about(about: Sequence[str]) -> None:
+    """Delete all notifications about these references, when a person named in them is erased."""
+    Notification.objects.filter(about__in=about).delete()

@@ -1,0 +1,104 @@
+"""Parsing and formatting of amounts and of costed option lists; amounts are in hundredths (fen, for money)."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+
+from django.utils.translation import gettext as _
+
+from mulin.core import parsing
+from mulin.core.refusals import Refusal, require
+
+MOST_OPTIONS, LONGEST_NAME, LONGEST_LINE, LARGEST = 20, 60, 200, parsing.LARGEST
+_CHINESE = "零一二两三四五六七八九十百千万"
+_THOUSANDS = re.compile(r"\.\d{3}$")  # 3.000 may be 3,000
+_NUMBERED = re.compile(
+    r"\s*(?:(?:\d{1,2}|[一二三四五六七八九十]{1,3})(?:[、）)]|[.．](?!\d))|[（(]\d{1,2}[)）]|[①-⑳])\s*"
+)
+_TWO_NUMERALS = re.compile(r"\s*(?:\d+、\d|[一二三四五六七八九十]+、[一二三四五六七八九十])")  # 三、四号楼
+_BETWEEN = " \t\u3000，,：:（(=—-"
+_COST_LAST = re.compile(rf"(.+?)([¥￥]?\s*\d[\d,.．]*\s*[千万]?|(?<=[{_BETWEEN}])[{_CHINESE}]+)")
+_UNCLEAR = re.compile(  # the name ends in part of a number or a price apiece, or holds an amount
+    r"(?:\d[百千万]?|[一二两三四五六七八九][十百千万])\s*[x~～到至+＋]?$|(?:[×*]|\sx|单价)$"
+    r"|每(?:[个张盏只把台米套件棵户人份条层根块处幢栋平㎡]|平方?米|平方)$|\d\s*[元块](?:[\s,，]|$)"
+)
+
+
+def _strip_unit(text: str, unit: str) -> str:
+    """Strip the unit and trailing punctuation from a typed amount."""
+    text = text.rstrip(" )）。.；;，,")
+    ending = next((one for one in ([unit] if unit else ["元整", "元", "块钱", "块", "yuan"]) if text.endswith(one)), "")
+    return text.removesuffix(ending).rstrip()
+
+
+def parse_amount(text: str, unit: str = "") -> int:
+    """Parse an exact, positive amount into hundredths; without a `unit` the amount is in yuan.
+
+    >>> parse_amount("8,000元"), parse_amount("１.２万"), parse_amount("四千六百"), parse_amount("35.5 平方米", "平方米")
+    (800000, 1200000, 460000, 3550)
+    """
+    read = parsing.parse_counted_quantity(text, unit) if unit else parsing.parse_money(text)
+    if not read.hundredths or read.rounded or (unit and _THOUSANDS.search(_strip_unit(text, unit))):
+        raise parsing.build_quoting_refusal(_("“%(text)s”看不出是多少，请像 8000 或 1.2万 这样写。"), text)
+    return read.hundredths
+
+
+def strip_line_numbers(lines: Sequence[str]) -> list[str]:
+    """Strip list numbers from lines; a 、 between two numerals stays unless every line is numbered.
+
+    >>> strip_line_numbers(["3、4号楼雨棚", "二、长凳", "坡道"]), strip_line_numbers(["1、4号楼雨棚", "二、长凳"])
+    (['3、4号楼雨棚', '长凳', '坡道'], ['4号楼雨棚', '长凳'])
+    """
+    found = [_NUMBERED.match(line) for line in lines]
+    return [
+        line[number.end() :] if number and (all(found) or not _TWO_NUMERALS.match(line)) else line
+        for line, number in zip(lines, found, strict=True)
+    ]
+
+
+def _parse_option(line: str, words: str, unit: str) -> tuple[str, int]:
+    words = " ".join(words.split())
+    require(len(words) <= LONGEST_LINE, _("每一项的名字最多 %(n)s 个字。") % {"n": LONGEST_NAME})
+    found = _COST_LAST.fullmatch(_strip_unit(words, unit))
+    name = " ".join(found[1].rstrip(_BETWEEN).split()) if found else ""
+    if not found or not name or _UNCLEAR.search(name):
+        why = _("“%(line)s”看不出一共要多少。一行写一项，最后写总数，像“长凳两张 4600”。")
+        raise Refusal(why % {"line": line.strip()[:40]})
+    require(len(name) <= LONGEST_NAME, _("每一项的名字最多 %(n)s 个字。") % {"n": LONGEST_NAME})
+    return name, parse_amount(found[2], unit)
+
+
+def parse_costed_options(text: str, money: int, unit: str = "") -> list[tuple[str, int]]:
+    """Parse a name and a cost from each line, refusing ranges, unit prices and two numbers in a row.
+
+    >>> parse_costed_options("一、长凳两张，四千六百元；" + chr(10) + "2. 7号楼雨棚3,000", 800_000)
+    [('长凳两张', 460000), ('7号楼雨棚', 300000)]
+    """
+    lines = [line for line in text.replace("\x00", "").splitlines() if line.strip()]
+    found = [_parse_option(line, words, unit) for line, words in zip(lines, strip_line_numbers(lines), strict=True)]
+    validate_costed_options(found, money, unit)
+    return found
+
+
+def validate_costed_options(listed: list[tuple[str, int]], money: int, unit: str = "") -> None:
+    """Refuse a list with too few or too many options, a repeated name, or a cost that is zero or over budget."""
+    require(2 <= len(listed) <= MOST_OPTIONS, _("选项要有 2 到 %(n)s 个，一行一个。") % {"n": MOST_OPTIONS})
+    require(len({name for name, _cost in listed}) == len(listed), _("有两个选项是一样的。"))
+    for name, cost in listed:
+        facts = {"name": name, "cost": format_amount(cost, unit), "money": format_amount(money, unit)}
+        require(0 < cost <= money, _("“%(name)s”要 %(cost)s，一共只有 %(money)s，勾了也办不成。") % facts)
+
+
+def format_hundredths(hundredths: int) -> str:
+    """Format hundredths as a number with thousands separators and no unit.
+
+    >>> format_hundredths(460000), format_hundredths(3550)
+    ('4,600', '35.5')
+    """
+    return f"{hundredths // 100:,}.{hundredths % 100:02d}".rstrip("0").rstrip(".")
+
+
+def format_amount(hundredths: int, unit: str = "") -> str:
+    """Format hundredths as a number with its unit, yuan by default."""
+    return f"{format_hundredths(hundredths)} {unit}" if unit else _("%(n)s 元") % {"n": format_hundredths(hundredths)}

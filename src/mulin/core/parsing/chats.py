@@ -1,0 +1,244 @@
+"""Parsing messages copied from a chat group, in the layouts of WeChat (phone and desktop), WeCom and QQ."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, field
+from datetime import date, datetime, time, timedelta
+from itertools import pairwise
+
+from django.utils.translation import gettext as _
+
+from mulin.core.parsing.text import normalize_input
+from mulin.core.refusals import require
+
+LONGEST, MOST_MESSAGES = 30_000, 120
+
+_DAY = (
+    r"(?:(?P<year>20\d\d)[-/.年])?(?P<month>\d{1,2})[-/.月](?P<day>\d{1,2})(?:日|/(?P<late_year>(?:20)?\d\d),?)?"
+    r"|(?P<ago>今天|昨天|前天)|(?:星期|周)(?P<weekday>[一二三四五六日天])"
+)
+_TIME = (
+    r"(?P<half>凌晨|早上|上午|中午|下午|傍晚|晚上)? ?"
+    r"(?P<hour>[012]?\d):(?P<minute>[0-5]\d|\d(?=:))(?P<second>:[0-5]?\d)?(?: ?(?P<pm>[AP]M))?"
+)
+_STAMP = rf"[\[(]?(?:(?:{_DAY}) ?)?{_TIME}[\])]?"
+_NAME = r"(?P<name>[^:,。!?]{1,40}?)"
+_STAMP_ALONE = re.compile(_STAMP)
+_DAY_ALONE = re.compile(rf"[-= ]*(?:{_DAY})(?: ?(?:星期|周).)?[-= ]*")
+_WECOM = re.compile(r"@微信(?:@微信联系人)?$")
+_HEADS = (
+    re.compile(rf"{_NAME}(?::? |(?<=@微信)|(?<=@微信联系人)){_STAMP}:?"),
+    re.compile(rf"{_STAMP} {_NAME}(?:\(\d{{5,}}\))?(?::(?P<words>.*))?"),
+    re.compile(rf"{_NAME} {_STAMP} ?:(?!\d\d?(?!\d))(?P<words>.+)"),
+)
+_ANY_NAME_HEAD = re.compile(rf"(?P<name>.{{1,40}}?) {_STAMP}")  # a nickname may be 。 or 加油!
+_NAME_ALONE = re.compile(rf"{_NAME} ?:")
+_NAME_AND_WORDS = re.compile(r"\s*(?P<name>[^:：，。！？「」]{1,24}?)\s*[:：](?!//|\d\d(?!\d))\s*(?P<words>\S.*)")
+_LABEL = re.compile(
+    r"(?:联系)?(?:电话|手机|地址|地点|位置|时间|门牌|原因|问题|备注|注意|注|人)|.*(?:如下|问题|反映|说|时间|通知|提醒)"
+    r"|各位.*|[“「\"].*|引用.*|这是一条引用.*"
+)
+_SYSTEM = re.compile(
+    r"(?:你|[\"“].{1,40}[\"”] ?|\S{1,20} ?)(?:撤回了一条消息(?: ?重新编辑)?|拍了拍 ?(?:我|自己|[\"“]).*|修改群名为.*)"
+    r"|(?:你|[\"“]).{1,200}(?:加入了?群聊|移出了群聊|都不是朋友关系.*)|以[上下]是?(?:历史|新)消息"
+)
+
+
+@dataclass
+class ChatMessage:
+    """One pasted chat message; `name` is empty and `at` is None if the paste does not give them."""
+
+    name: str = ""
+    at: datetime | None = None
+    lines: list[str] = field(default_factory=list)
+
+    @property
+    def words(self) -> str:
+        """Return the message's text as it was written."""
+        return "\n".join(self.lines)
+
+
+def _parse_chat_date(found: re.Match[str], today: date) -> date | None:
+    """Return the date in a regex match; for a weekday or a date without a year, the latest such day."""
+    if found["ago"]:
+        return today - timedelta(days=("今天", "昨天", "前天").index(found["ago"]))
+    if found["weekday"]:
+        return today - timedelta(days=(today.weekday() - min("一二三四五六日天".index(found["weekday"]), 6)) % 7 or 7)
+    if not found["month"]:
+        return None
+    month, day = int(found["month"]), int(found["day"])
+    year = found["year"] or (found["late_year"] and f"20{found['late_year'][-2:]}")
+    return date(int(year or today.year - ((month, day) > (today.month, today.day))), month, day)
+
+
+def _parse_chat_timestamp(found: re.Match[str], day: date | None, now: datetime) -> datetime | None:
+    """Return the datetime in a regex match, or None if invalid; a time without a date is the latest such time."""
+    hour, half = int(found["hour"]), found["half"] or found["pm"]
+    if half in {"下午", "傍晚", "晚上", "PM"} or (half == "中午" and hour < 3):
+        hour = hour % 12 + 12
+    elif half in {"凌晨", "AM"}:
+        hour %= 12
+    try:
+        day = _parse_chat_date(found, now.date()) or day
+        at = datetime.combine(day or now.date(), time(hour, int(found["minute"])), now.tzinfo)
+    except ValueError:
+        return None
+    return at - timedelta(days=1) if day is None and at > now else at
+
+
+def is_system_line(line: str) -> bool:
+    """Whether the chat program wrote this line: somebody joined, or took a message back."""
+    return _SYSTEM.fullmatch(line.strip()) is not None
+
+
+def is_stamp(line: str) -> bool:
+    """Whether the line holds only a time, with or without its day."""
+    return _STAMP_ALONE.fullmatch(normalize_input(line)) is not None
+
+
+def _is_exact(found: re.Match[str]) -> bool:
+    """Programs write the year or the second; people do not."""
+    return bool(found["year"] or found["late_year"] or found["second"])
+
+
+def _match_message_header(line: str, *, any_name: bool = False) -> re.Match[str] | None:
+    if len(line) > 240 or _STAMP_ALONE.fullmatch(line):
+        return None
+    found = next((found for head in _HEADS if (found := head.fullmatch(line))), None)
+    if found is None and any_name and (found := _ANY_NAME_HEAD.fullmatch(line)) and not _is_exact(found):
+        return None
+    return None if found and not _is_exact(found) and _LABEL.fullmatch(found["name"]) else found
+
+
+def read_speaker(line: str) -> str:
+    """The name in a line that a program put above a message, with its exact time; empty for any other line."""
+    found = _match_message_header(normalize_input(line))
+    return _WECOM.sub("", found["name"]) if found and _is_exact(found) and not found.groupdict().get("words") else ""
+
+
+def _split_lines(text: str) -> tuple[list[str], set[int]]:
+    """The lines that say something, and the positions of those that begin a paragraph.
+
+    The desktop program puts the name on one line and the moment on the next; these two are joined.
+    """
+    written = [line.strip() for line in text.splitlines()]
+    lines = [line for line in written if line]
+    begins = [not above for above, line in pairwise(["", *written]) if line]
+    stamps = {at: found for at, line in enumerate(lines) if (found := _STAMP_ALONE.fullmatch(normalize_input(line)))}
+    if 0 not in stamps and all(re.fullmatch(f"{_NAME}:?", normalize_input(lines[at - 1])) for at in stamps):
+        joined = set(stamps)
+    else:
+        joined = {at for at, found in stamps.items() if at and _is_exact(found) and (begins[at - 1] or 1 in stamps)} - {
+            at + 1 for at in stamps
+        }
+    kept = [at for at in range(len(lines)) if at not in joined]
+    return (
+        [f"{lines[at]} {lines[at + 1]}" if at + 1 in joined else lines[at] for at in kept],
+        {position for position, at in enumerate(kept) if begins[at]},
+    )
+
+
+def _parse_speaker_line(line: str, *, inline: bool) -> ChatMessage | None:
+    """Return the message that a line with a speaker's name begins, or None, in a paste without timestamps."""
+    found = _NAME_AND_WORDS.fullmatch(line) if inline else _NAME_ALONE.fullmatch(normalize_input(line))
+    if found is None or _LABEL.fullmatch(found["name"]):
+        return None
+    return ChatMessage(found["name"], lines=[found["words"]] if inline else [])
+
+
+def _get_layout(found: re.Match[str]) -> str:
+    """How a head writes its day, without the figures: 0-0 or 0月0."""
+    return re.sub(r"\d+", "0", found.string[found.start("year" if found["year"] else "month") : found.end("day")])
+
+
+def _find_message_headers(lines: list[str], begins: set[int]) -> dict[int, re.Match[str]]:
+    """The lines that give a speaker and a time, by position.
+
+    A message may end in a time too. So a line is text if it follows a head or writes its day unlike the heads,
+    unless only a program would write so. A copied picture may leave a head without any text.
+    """
+    heads: dict[int, re.Match[str]] = {}
+    last: re.Match[str] | None = None
+    for at, line in enumerate(lines):
+        found = _match_message_header(normalize_input(line), any_name=at in begins or bool(last and _is_exact(last)))
+        if found is None:
+            continue
+        dated_alike = last and last["month"] and found["month"] and _get_layout(found) == _get_layout(last)
+        follows_head = last and at - 1 in heads and not last.groupdict().get("words")
+        differs = last and at not in begins and (last["year"] or (last["month"] and found["month"]))
+        has_text = found.groupdict().get("words") or at + 1 < len(lines)
+        if dated_alike or (has_text and (_is_exact(found) or not (follows_head or differs))):
+            heads[at] = last = found
+    return heads
+
+
+def _parse_date_divider(line: str, now: datetime) -> date | None:
+    """Return the date on a line that holds nothing else, or None."""
+    found = _DAY_ALONE.fullmatch(normalize_input(line))
+    try:
+        return _parse_chat_date(found, now.date()) if found else None
+    except ValueError:
+        return None
+
+
+def _append_message_text(messages: list[ChatMessage], line: str, at: datetime | None = None) -> None:
+    """Add a line to the last speaker's words; what the program said is nobody's."""
+    if messages and messages[-1].name and not (messages[-1].lines and is_system_line(line)):
+        messages[-1].lines.append(line)
+    else:
+        messages.append(ChatMessage(at=at, lines=[line]))
+
+
+def _parse_timestamped_messages(lines: list[str], heads: dict[int, re.Match[str]], now: datetime) -> list[ChatMessage]:
+    messages: list[ChatMessage] = []
+    day = None
+    for at, line in enumerate(lines):
+        if found := heads.get(at):
+            message = ChatMessage(_WECOM.sub("", found["name"]).strip(), _parse_chat_timestamp(found, day, now))
+            if found.groupdict().get("words"):  # taken from the line as it was written, not from its plain form
+                colons = found.string.count(":", 0, found.start("words"))
+                message.lines.append(re.split("[:：]", line, maxsplit=colons)[-1].strip())
+            messages.append(message)
+        elif line[0] in "-—=" and (divider := _parse_date_divider(line, now)):
+            day = divider
+        else:
+            _append_message_text(messages, line)
+    return messages
+
+
+def _parse_untimed_messages(lines: list[str], begins: set[int], now: datetime) -> list[ChatMessage]:
+    """Parse messages headed by a name alone; a line with a time applies to the messages below it."""
+    named = [at for at, line in enumerate(lines) if _parse_speaker_line(line, inline=False)]
+    inline = not named or (named[0] > 1 and any(_parse_speaker_line(line, inline=True) for line in lines[: named[0]]))
+    spaced = not inline and any(at in begins for at in named[1:])  # then a name without a gap above it is text
+    messages: list[ChatMessage] = []
+    since = None
+    for at, line in enumerate(lines):
+        if messages and not messages[-1].lines:
+            messages[-1].lines.append(line)
+        elif found := _STAMP_ALONE.fullmatch(normalize_input(line)):
+            since = _parse_chat_timestamp(found, None, now)
+        elif (begun := _parse_speaker_line(line, inline=inline)) and not (
+            spaced and at != named[0] and at not in begins and not is_stamp(lines[at - 1])
+        ):
+            begun.at = since
+            messages.append(begun)
+        else:
+            _append_message_text(messages, line, since)
+    return messages
+
+
+def parse_chat_messages(text: str, now: datetime) -> list[ChatMessage]:
+    r"""Parse pasted chat messages; `now` is local time, and without speakers' names each line is a message.
+
+    >>> chat = parse_chat_messages("王阿姨  09:12\n灯坏了\n三天了\n\n小李 09:15\n收到", datetime(2026, 12, 20, 10, 0))
+    >>> [(message.name, f"{message.at:%d %H:%M}", message.words) for message in chat]
+    [('王阿姨', '20 09:12', '灯坏了\n三天了'), ('小李', '20 09:15', '收到')]
+    """
+    require(len(text) <= LONGEST, _("一次最多粘贴 %(n)s 个字。") % {"n": LONGEST})
+    lines, begins = _split_lines(text)
+    heads = _find_message_headers(lines, begins)
+    messages = _parse_timestamped_messages(lines, heads, now) if heads else _parse_untimed_messages(lines, begins, now)
+    require(len(messages) <= MOST_MESSAGES, _("一次最多粘贴 %(n)s 条消息。") % {"n": MOST_MESSAGES})
+    return [message for message in messages if message.lines]

@@ -1,0 +1,190 @@
+"""Parsing of dates, datetimes, years of birth and date ranges."""
+
+from __future__ import annotations
+
+import re
+from contextlib import suppress
+from datetime import UTC, date, datetime, time, timedelta, timezone, tzinfo
+from functools import lru_cache
+from zoneinfo import ZoneInfo
+
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.core.parsing.numerals import convert_chinese_numerals
+from mulin.core.parsing.text import build_quoting_refusal, normalize_for_parsing
+from mulin.core.parsing.times import DAY_PART_PATTERN, ROUGH_TIME, ParsedTime, build_am_pm_refusal, match_time_of_day
+from mulin.core.refusals import Refusal
+
+ZONE = ZoneInfo("Asia/Shanghai")
+YEARS = range(1850, 2150)  # any other year is a slip of the finger
+
+_WEEKDAY = re.compile(r"[( ]*(?:星期|礼拜|周)([一二三四五六日天])[) ]*")
+_AROUND = re.compile(r"^(?:自|从|截至|截止到?)|(?<=[日号\d]) ?(?:起|止|为止)$|(?<=[日号])[之以]?前$")  # still that day
+_NOUGHT = re.compile("(?<=[一二九])o|o(?=[一二三四五六七八九年])")  # the letter, where 〇 is hard to type
+_ROUGHLY = re.compile("[年月][一二两三四五六七八九]{2}")  # 一二月 is not December
+_DAY_ENDS = r"(?:(?!\d)|(?<=\d\d)(?=\d\d:))"  # some exports leave no blank before the time
+_DAYS = (
+    re.compile(r"(?P<year>\d{4})(?P<month>\d\d)(?P<day>\d\d)"),
+    re.compile(
+        r"(?P<year>\d{4}) ?(?P<mark>[-./\\,、。 ]) ?(?P<month>\d{1,2})(?!\d)"
+        rf"(?: ?(?P=mark) ?(?P<day>\d{{1,2}}){_DAY_ENDS}[日号]?)?"
+    ),
+    re.compile(r"(?P<year>\d{4}) ?年 ?(?P<month>\d{1,2}) ?月(?: ?(?P<day>\d{1,2})(?![\d:点时]) ?[日号]?)?"),
+    re.compile(r"(?P<year>\d{4}) ?年 ?(?P<month>\d{1,2})\.(?P<day>\d{1,2})(?![\d:点时])[日号]?"),
+)
+_MONTHS = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
+_MONTH = rf"(?P<month>{'|'.join(_MONTHS)})(?:r?uary|ch|il|e|y|ust|t|tember|[eo]m?ber)?"
+_ENGLISH_DAYS = (
+    re.compile(rf"(?P<day>\d\d?)[ -]{_MONTH}[ -](?P<year>\d{{4}})(?P<time> .*)?"),
+    re.compile(rf"{_MONTH} (?P<day>\d\d?),? (?P<year>\d{{4}})(?P<time> .*)?"),
+    re.compile(rf"[a-z]{{3}} {_MONTH} (?P<day>\d\d)(?P<time> [\d:]{{8}}) cst (?P<year>\d{{4}})"),  # as Java exports it
+)
+_YEAR_LAST = re.compile(r"\d{1,2} ?[-./ ] ?\d{1,2} ?[-./ ] ?\d{4}(?!\d).*")
+_YEAR_SHORT = re.compile(r"\d\d(?: ?[-./] ?\d{1,2} ?[-./] ?\d{1,2}| ?年.*)")
+_YEAR_MISSING = re.compile(r"\d{1,2} ?[-./月] ?\d{1,2} ?[日号]?(?: .*)?")
+
+_ZONED = re.compile(r"(?P<iso>t)?(?P<clock>.*?)(?: ?(?P<zone>z|utc|[+-]\d\d:?\d\d)|许)?")
+_REPUBLIC = re.compile(r"民国 ?([1-9]|[12]\d|3[0-8]) ?年")  # as old household registers count: its year 1 is 1912
+_YEAR = re.compile(r"(?P<year>\d{4})(?: ?年| ?[-./年] ?(?:0?[1-9]|1[0-2]) ?月?|(?:0[1-9]|1[0-2]))?")
+_LUNAR = re.compile(r"(\d{4})年(?:农历)?(?:[1-9正]|10)月初\d\d?")  # a later lunar month may lie in the next year
+_COUNTED_YEAR = re.compile(r"\d,?\d{3}(?:\.0+)?")
+_UNTIL = re.compile(r"起? ?(?:至|到|[-~〜]+|to) ?|起,?| ")
+
+_NO_DAY = (
+    (_YEAR_LAST, gettext_lazy("“%(text)s”分不清哪个是月、哪个是日。请把年份写在前面，像 2026-11-03 这样。")),
+    (_YEAR_SHORT, gettext_lazy("“%(text)s”的年份请写四位数字，像 2026-11-03 这样。")),
+    (_YEAR_MISSING, gettext_lazy("“%(text)s”没有写是哪一年，请像 2026-11-03 这样写。")),
+)
+
+
+def _normalize_english_date(written: str) -> str:
+    """Rewrite a date with an English month name as 2026-11-03, leaving other text unchanged."""
+    found = next((found for form in _ENGLISH_DAYS if (found := form.fullmatch(written))), None)
+    if found is None:
+        return written
+    return f"{found['year']}-{_MONTHS.index(found['month']) + 1}-{found['day']}{found['time'] or ''}"
+
+
+def _parse_leading_date(text: str) -> tuple[date, str]:
+    """Return the date that a text begins with, and the rest of the text."""
+    written = _normalize_english_date(normalize_for_parsing(text))
+    if not written:
+        raise Refusal(_("这里还没有填"))
+    weekday = _WEEKDAY.search(written)
+    spelled = _AROUND.sub("", _NOUGHT.sub("〇", _WEEKDAY.sub(" ", written).strip())).replace("年元月", "年1月")
+    written = (
+        "" if _ROUGHLY.search(spelled) or ROUGH_TIME.search(spelled) else convert_chinese_numerals(spelled).strip()
+    )
+    found = next((found for form in _DAYS if (found := form.match(written))), None)
+    if found is None:
+        other = _("看不懂日期“%(text)s”。请像 2026-11-03 这样写。")
+        raise build_quoting_refusal(next((why for form, why in _NO_DAY if form.fullmatch(written)), other), text)
+    if found["day"] is None:
+        raise build_quoting_refusal(_("“%(text)s”没有写是哪一天，请像 2026-11-03 这样写。"), text)
+    try:
+        read = date(int(found["year"]), int(found["month"]), int(found["day"]))
+    except ValueError as error:
+        raise build_quoting_refusal(_("没有“%(text)s”这一天，请核对。"), text) from error
+    if read.year not in YEARS:
+        raise build_quoting_refusal(_("请核对“%(text)s”的年份。"), text)
+    if weekday and "一二三四五六日".index(weekday[1].replace("天", "日")) != read.weekday():
+        raise build_quoting_refusal(_("“%(text)s”的日期和星期对不上，请核对。"), text)
+    return read, written[found.end() :].strip()
+
+
+def _parse_time_and_zone(written: str) -> tuple[ParsedTime, tzinfo] | None:
+    """Return the time of day and its time zone, or None if the text is no time."""
+    found = _ZONED.fullmatch(written)
+    read = match_time_of_day(found["clock"]) if found else None
+    if found is None or read is None:
+        return None
+    zone = found["zone"]
+    if not zone:
+        return read, ZONE
+    if zone in {"z", "utc"}:
+        return read, UTC
+    if zone[0] == "-" and not (found["iso"] or found["clock"].count(":") == 2):  # 9:00-10:00 is not a time in Hawaii
+        return None
+    ahead = timedelta(hours=int(zone[1:3]), minutes=int(zone[-2:]))
+    return (read, timezone(-ahead if zone[0] == "-" else ahead)) if ahead < timedelta(days=1) else None
+
+
+def parse_typed_datetime(text: str, *, twenty_four: bool = False) -> datetime:
+    """Parse a date and time; a date alone means its midnight, and the default zone is Shanghai.
+
+    A time like 3:05 is asked about, unless the text is known to come from a `twenty_four` hour clock.
+
+    Examples
+    --------
+    >>> parse_typed_datetime("2026年11月3日 下午8时5分").isoformat(), parse_typed_datetime("20261103 0805").isoformat()
+    ('2026-11-03T20:05:00+08:00', '2026-11-03T08:05:00+08:00')
+    """
+    begun, rest = _parse_leading_date(text)
+    found = _parse_time_and_zone(rest) if rest else (ParsedTime(timedelta(), certain=True), ZONE)
+    if found is None:
+        raise build_quoting_refusal(_("看不懂时间“%(text)s”。请像 2026-11-03 08:05 这样写。"), text)
+    read, zone = found
+    if read.doubtful and (read.spoken or not twenty_four):
+        raise build_am_pm_refusal(read, text)
+    return (datetime.combine(begun, time(), tzinfo=zone) + read.after_midnight).astimezone(ZONE)
+
+
+def parse_typed_date(text: str) -> date:
+    """Parse a typed date; a time after it is ignored, unless its time zone changes the date.
+
+    Examples
+    --------
+    >>> [parse_typed_date(text).isoformat() for text in ("2024.3.5", "20240305", "2024年3月5日 星期二", "二〇二四年三月五日")]
+    ['2024-03-05', '2024-03-05', '2024-03-05', '2024-03-05']
+    """
+    begun, rest = _parse_leading_date(text)
+    found = _parse_time_and_zone(rest) if rest else None
+    if rest and found is None and not re.fullmatch(DAY_PART_PATTERN, rest):
+        raise build_quoting_refusal(_("看不懂日期“%(text)s”。请像 2026-11-03 这样写。"), text)
+    return begun if found is None or found[1] is ZONE else parse_typed_datetime(text).date()
+
+
+@lru_cache(maxsize=1000)  # a roll of a whole street names some hundred of them
+def parse_birth_year(text: str) -> int:
+    """Parse a year of birth, also from a full date or month of birth.
+
+    Examples
+    --------
+    >>> [parse_birth_year(text) for text in ("1944", "1944.3", "1944年3月生", "19440305", "一九四四年", "1,944.00")]
+    [1944, 1944, 1944, 1944, 1944, 1944]
+    """
+    written = re.sub(r" ?(?:出生|生人|生)$", "", convert_chinese_numerals(normalize_for_parsing(text)))
+    if republic := _REPUBLIC.fullmatch(written):
+        return 1911 + int(republic[1])
+    written = _LUNAR.sub(r"\1", written)
+    if _COUNTED_YEAR.fullmatch(written):  # a spreadsheet took it for an amount: 1,944 or 1944.00
+        written = written.partition(".")[0].replace(",", "")
+    found = _YEAR.fullmatch(written)
+    read = int(found["year"]) if found else 0
+    if not found and re.match(r"\d{8}(?!\d)|\d{4}\D", written):
+        read = parse_typed_date(written).year
+    if read not in YEARS:
+        raise build_quoting_refusal(_("看不懂出生年份“%(text)s”。请写四位数字，像 1944 这样；不写年龄。"), text)
+    return read
+
+
+def parse_date_range(text: str) -> tuple[date, date]:
+    """Parse the first and last day of a period from one text, in which both dates are written in full.
+
+    Examples
+    --------
+    >>> [parse_typed_date.isoformat() for parse_typed_date in parse_date_range("2024.1.1-2028.12.31")]
+    ['2024-01-01', '2028-12-31']
+    """
+    written = normalize_for_parsing(text)
+    found = set()
+    for mark in _UNTIL.finditer(written):  # a dash also stands inside a day, so every one is tried
+        with suppress(Refusal):
+            found.add((parse_typed_date(written[: mark.start()]), parse_typed_date(written[mark.end() :])))
+    if len(found) != 1:
+        raise build_quoting_refusal(_("看不懂期限“%(text)s”。起止两天都请写全，像 2024-01-01至2028-12-31 这样。"), text)
+    first, last = found.pop()
+    if last < first:
+        raise build_quoting_refusal(_("“%(text)s”的结束日在开始日之前，请核对。"), text)
+    return first, last

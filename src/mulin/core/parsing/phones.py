@@ -1,0 +1,131 @@
+"""Parsing of telephone numbers, which are checked with `phonenumbers` and stored as they were written."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Container
+
+from django.utils.translation import gettext as _
+
+from mulin.core.parsing.numerals import convert_chinese_numerals
+from mulin.core.parsing.text import LONGEST, build_quoting_refusal, normalize_for_parsing, normalize_input
+from mulin.core.refusals import Refusal
+
+_MOBILE = re.compile(r"1[3-9][0-9]{9}")
+_NOTHING_ELSE = re.compile(r"\+?(?:[\s()-]*\d){7,}[\s()-]*")
+_WRITTEN = re.compile(r"\+?[0-9(][0-9()\- ]{1,23}[0-9](?:转[0-9]{1,6})?")
+_CHINA = re.compile(r"^\(?(?:\+|00)86[ )-]*")
+_TWO = re.compile(r"\d(?:[ ()-]*\d){6,}[ ()]*[-/,、;或和 ]\s*(?:[ ()-]*\d){7,}")
+_EXTENSION = re.compile(r"\s*(?:转?\s*分机|转|ext\.?|x)\s*", re.IGNORECASE)
+_LABEL = re.compile(r"(?:联系)?(?:电话|手机|座机|tel|phone)(?:号码?)? ?[:.]? ?")
+_IDENTITY = re.compile(r"[1-9]\d{5} ?(?:19|20)\d{6} ?\d{3}[\dx]|[1-9]\d{7}[01]\d[0-3]\d{4}")
+_DIALLED = re.compile(r"(?:86[ -]?|0)(1[3-9]\d(?:[ -]?\d){8})")  # with the country code, or the 0 for long distance
+_SHORT = re.compile(r"\d{3,6}")  # a service, or a number within an office's own network
+_LOCAL = re.compile(r"[2-9]\d{6,7}")  # without its area code, which Mulin does not know
+_OF_A_CITY = re.compile(r"0\d{2,3}[ )-]+(\d{3,6})")  # 0571-12345
+_INVENTED = "000"  # no network has such numbers, so the demo and exercises use them
+_BORN = re.compile(r"(?:19\d|20[0-2])\d(?:[ -]\d{1,2}){0,2}|19\d\d(?:0[1-9]|1[0-2])[0-3]\d")
+
+
+def clean_phone_number(text: str, stored: Container[str] = ()) -> str:
+    """Validate a telephone number and return the form to store; empty or already `stored` text passes as is.
+
+    Examples
+    --------
+    >>> clean_phone_number("０５７１－88 00 12 34"), clean_phone_number("138.0000.1234。"), clean_phone_number("0571-88001234 分机 801")
+    ('0571-88 00 12 34', '138-0000-1234', '0571-88001234转801')
+
+    """
+    if _MOBILE.fullmatch(text) or text in stored:
+        return text  # as nearly all are written; and a new range of mobile numbers opens before the library lists it
+    kept = convert_chinese_numerals(normalize_for_parsing(text).replace("幺", "一")).removesuffix(
+        ".0"
+    )  # a spreadsheet's number
+    kept = kept[label.end() :] if (label := _LABEL.match(kept)) and label.end() < len(kept) else kept
+    refuse_identity_number(kept)
+    kept = _EXTENSION.sub("转", re.sub(r"(?<=\d)[.·](?=\d)", "-", kept))
+    kept = dialled[1] if (dialled := _DIALLED.fullmatch(kept)) else kept
+    if not kept:
+        return ""
+    own, said = _CHINA.sub("", kept.partition("转")[0]), {"text": kept[:40]}
+    if _TWO.search(own):
+        raise Refusal(_("“%(text)s”像是两个电话号码，请只留一个。") % said)
+    if _BORN.fullmatch(own):
+        raise Refusal(_("“%(text)s”像是出生年月，不是电话号码。") % said)
+    if not _WRITTEN.fullmatch(kept) or len(extract_phone_digits(kept)) < 3:
+        raise Refusal(_("电话号码只写数字，比如 13800001234 或 0571-88001234。"))
+    if re.match(r"1[3-9]", extract_phone_digits(own)) and len(extract_phone_digits(own)) not in {*range(7), 11}:
+        raise Refusal(
+            _("手机号码是 11 位，“%(text)s”有 %(n)s 位，请核对。") % {**said, "n": len(extract_phone_digits(own))}
+        )
+    if not _is_possible_phone_number(own):
+        raise build_quoting_refusal(_("没有“%(text)s”这样的电话号码，请核对位数和区号。"), kept)
+    return kept
+
+
+def refuse_identity_number(text: str) -> None:
+    """Refuse text that looks like an identity number, which must never be stored as a telephone number."""
+    if _IDENTITY.fullmatch(text.lower()):
+        raise Refusal(_("这像是身份证号，不是电话号码。"))
+
+
+def _is_possible_phone_number(number: str) -> bool:
+    """Return whether a telephone number can exist; an extension may follow it after a dash."""
+    figures = extract_phone_digits(number)
+    at_home = _LOCAL.fullmatch(figures) or _MOBILE.fullmatch(figures) or figures.startswith(_INVENTED)
+    if _SHORT.fullmatch(number) or (at_home and "+" not in number):
+        return True
+    import phonenumbers  # noqa: PLC0415 - slow to load, and most numbers are mobile ones
+
+    try:
+        if city := _OF_A_CITY.fullmatch(number.lstrip("(")):
+            return phonenumbers.is_valid_short_number(phonenumbers.parse(city[1], "CN"))
+        if phonenumbers.is_valid_number(phonenumbers.parse(number, "CN")):
+            return True
+    except phonenumbers.NumberParseException:
+        return False
+    own, _dash, extension = number.rpartition("-")
+    return len(extract_phone_digits(own)) > 6 and len(extension) < 5 and _is_complete_landline(own)
+
+
+def _is_complete_landline(number: str) -> bool:
+    """Return whether the part before a supposed extension is a complete landline number."""
+    return (
+        not _MOBILE.fullmatch(extract_phone_digits(number))
+        and "-" not in number[5:]
+        and _is_possible_phone_number(number)
+    )
+
+
+def looks_like_phone_number(text: str) -> bool:
+    """Return whether a text is nothing but a telephone number, as when one is typed in a name field.
+
+    >>> [looks_like_phone_number(text) for text in ("138 0000 1234", "（0571）88001234", "3-201", "３幢的老李")]
+    [True, True, False, False]
+    """
+    return len(text) <= LONGEST and _NOTHING_ELSE.fullmatch(normalize_input(text)) is not None
+
+
+def parse_phone_search(text: str) -> str:
+    """Return the digits of a telephone number typed as a search, or "" if the text is no such number.
+
+    >>> parse_phone_search("+86 138 0000 1234"), parse_phone_search("１３８－００００－１２３４"), parse_phone_search("86 138.0000.1234")
+    ('13800001234', '13800001234', '13800001234')
+    >>> parse_phone_search("王桂芳"), parse_phone_search("3-201"), parse_phone_search("0571-88001234转801")
+    ('', '', '057188001234')
+    """
+    written = convert_chinese_numerals(normalize_input(text[: LONGEST + 1]).replace("幺", "一"))
+    own = re.sub(r"(?<=\d)[.·](?=\d)", "-", _EXTENSION.sub("转", written).partition("转")[0])
+    if not looks_like_phone_number(own):
+        return ""
+    found = extract_phone_digits(own)
+    return found[2:] if re.fullmatch(r"861[3-9]\d{9}", found) else found
+
+
+def extract_phone_digits(text: str) -> str:
+    """Return only the digits of a telephone number, without China's country code, for comparing.
+
+    >>> extract_phone_digits("+86 138-0000-1234")
+    '13800001234'
+    """
+    return text if _MOBILE.fullmatch(text) else re.sub(r"\D+", "", _CHINA.sub("", text))

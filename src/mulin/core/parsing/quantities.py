@@ -1,0 +1,206 @@
+"""Parsing sums of money, areas, percentages and counts, each into hundredths of its base unit."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from fractions import Fraction
+from functools import lru_cache
+
+from django.utils.translation import gettext as _
+
+from mulin.core.parsing.numerals import NUMERAL_SIGNS, parse_number
+from mulin.core.parsing.text import LONGEST, build_quoting_refusal, normalize_for_parsing, normalize_input
+from mulin.core.refusals import Refusal
+
+LARGEST = 10**11  # hundredths: a thousand million yuan, or square metres
+MONEY_UNITS = {"元": 1, "千元": 1000, "万元": 10**4, "亿元": 10**8}  # yuan in each
+AREA_UNITS = {  # square metres in each
+    "平方米": Fraction(1),
+    "亩": Fraction(2000, 3),
+    "公顷": Fraction(10**4),
+    "万平方米": Fraction(10**4),
+    "万亩": Fraction(2000, 3) * 10**4,
+    "平方公里": Fraction(10**6),
+}
+_AREA_WORDS = {
+    **dict.fromkeys(("平方米", "平米", "平方", "平", "m2", "m^2", "sqm", "个平方米", "个平方", "个平米"), "平方米"),
+    **dict.fromkeys(("亩", "市亩", "亩地", "mu"), "亩"),
+    **dict.fromkeys(("公顷", "ha", "hm2"), "公顷"),
+    **dict.fromkeys(("平方公里", "平方千米", "km2"), "平方公里"),
+}
+_AREA_WORD = "|".join(map(re.escape, sorted(_AREA_WORDS, key=len, reverse=True)))
+_AREA_IN_TEXT = re.compile(rf"(?<![a-z])(?:{_AREA_WORD})")
+_AREA_TIMES = re.compile(r"(?<!\d)(?<!\d )[万千](?:平|亩|公顷|m)")  # the unit 万亩, not the figure in 1.2万亩
+
+_NUMBER = rf"[点{NUMERAL_SIGNS}.,]+"
+_DIGIT = "[1-9一二两三四五六七八九壹贰叁肆伍陆柒捌玖]"
+_APART = re.compile(rf"[{NUMERAL_SIGNS}.,] [.,0-9零一二两三四五六七八九]")  # two numbers, or one with a slip in it
+_SHORTHAND = re.compile(r"(?<=\d)[wk](?![a-z])")
+_CURRENCY = re.compile(r"(?:(?:人民币|rmb|cny):?)?¥?")
+_SUM = re.compile(rf"(?P<number>{_NUMBER})(?P<yuan>[元圆块]钱?(?:人民币)?|人民币|yuan|rmb)?[整正]?")
+_WITH_CHANGE = re.compile(  # 35块5, 35元5角2分, 5毛
+    rf"(?:(?P<number>{_NUMBER})[元圆块])?(?:零?(?P<jiao>{_DIGIT})[角毛]|(?<=[元圆块])(?P<last>{_DIGIT})$)?"
+    rf"(?:零?(?P<fen>{_DIGIT})分|(?<=[角毛])(?P<least>{_DIGIT})$)?(?:钱|[整正])?"
+)
+_THREE_DECIMALS = re.compile(r"\.\d{3}$")  # 3.000 may be 3,000
+_AREA = re.compile(rf"(?P<number>{_NUMBER})(?P<word>{_AREA_WORD})?")
+_MU_AND_PARTS = re.compile(  # a 分 is a tenth of a 亩, a 厘 a hundredth
+    rf"(?:(?P<number>{_NUMBER})亩)?"
+    rf"(?:(?P<half>(?<=亩)半|^半亩)|(?<=亩)(?P<last>{_DIGIT})|(?P<fen>{_DIGIT})分(?:(?P<li>{_DIGIT})厘?)?)(?:地)?"
+)
+_PERCENT = re.compile(rf"(?P<before>[百千]分之)?(?P<number>{_NUMBER})(?P<sign>[%‰]|个百分点)?")
+
+
+@dataclass(frozen=True, slots=True)
+class Quantity:
+    """A parsed value in hundredths of a yuan, a square metre, a percent or a counted thing.
+
+    `own_unit` is the unit that the text itself names, and empty for a bare figure, which took the unit of its column.
+    `rounded` says that the text is finer than a hundredth, as the result of a formula often is.
+    """
+
+    hundredths: int
+    own_unit: str = ""
+    rounded: bool = False
+
+
+def _normalize_quantity_text(text: str) -> str:
+    """Normalise a quantity for parsing; a space between two digits stays, so that no pattern matches it."""
+    written = re.sub(r"(?<=\d)。(?=\d)", ".", normalize_for_parsing(text))
+    if _APART.search(written):
+        return written
+    return _SHORTHAND.sub(lambda sign: "万" if sign[0] == "w" else "千", written.replace(" ", ""))
+
+
+def _build_unreadable_refusal(text: str) -> Refusal:
+    return build_quoting_refusal(_("“%(text)s”看不出是多少，请像 8000 或 1.2万 这样写。"), text)
+
+
+def _parse_number_part(written: str | None, text: str, *, clipped: bool = True) -> Fraction:
+    """Parse one numeric part of `text`, giving zero for an absent part."""
+    value = parse_number(written, clipped=clipped) if written else Fraction(0)
+    if value is None:
+        raise _build_unreadable_refusal(text)
+    return value
+
+
+def _build_quantity(value: Fraction, own_unit: str, text: str) -> Quantity:
+    hundredths = int(value * 100 + Fraction(1, 2))
+    if hundredths > LARGEST or (value and not hundredths):
+        raise _build_unreadable_refusal(text)
+    return Quantity(hundredths, own_unit, rounded=hundredths != value * 100)
+
+
+def _find_largest_unit(number: str) -> str:
+    return next((same[0] for same in ("亿億", "万萬", "千仟") if any(sign in number for sign in same)), "")
+
+
+def parse_money(text: str, unit: str = "元") -> Quantity:
+    """Parse a sum, possibly zero, into fen; a bare number is in `unit` (of `MONEY_UNITS`), or refused if none.
+
+    Examples
+    --------
+    >>> parse_money("35", "万元"), parse_money("800元", "万元").own_unit, parse_money("壹万贰仟元整").hundredths
+    (Quantity(hundredths=35000000, own_unit='', rounded=False), '元', 1200000)
+    """
+    written = _normalize_quantity_text(text)
+    written = _CURRENCY.sub("", written, count=1)
+    found = _SUM.fullmatch(written)
+    if found is None:
+        return _build_quantity(_parse_yuan_jiao_fen(written, text), "元", text)
+    value, sign = _parse_number_part(found["number"], text), _find_largest_unit(found["number"])
+    own_unit = f"{sign}元" if sign or found["yuan"] else ""
+    if not own_unit and not unit:
+        raise build_quoting_refusal(_("“%(text)s”是元还是万元？请写上单位，像 8000元 或 1.2万元。"), text)
+    if sign == "千" and not found["yuan"] and MONEY_UNITS.get(unit, 1) > MONEY_UNITS[own_unit]:  # 三千 under 万元
+        raise build_quoting_refusal(_("“%(text)s”是元还是万元？请写上单位，像 8000元 或 1.2万元。"), text)
+    if (own_unit or unit) == "元" and _THREE_DECIMALS.search(found["number"]):
+        raise _build_unreadable_refusal(text)
+    return _build_quantity(value if own_unit else value * MONEY_UNITS[unit], own_unit, text)
+
+
+def _parse_yuan_jiao_fen(written: str, text: str) -> Fraction:
+    found = _WITH_CHANGE.fullmatch(written)
+    if found is None:
+        raise _build_unreadable_refusal(text)
+    yuan = _parse_number_part(found["number"], text, clipped=False)
+    change = (
+        _parse_number_part(found["jiao"] or found["last"], text) / 10
+        + _parse_number_part(found["fen"] or found["least"], text) / 100
+    )
+    if not change or yuan.denominator != 1:
+        raise _build_unreadable_refusal(text)
+    return yuan + change
+
+
+def parse_area(text: str, unit: str = "") -> Quantity:
+    """Parse an area into hundredths of a square metre; a bare number needs a `unit` of `AREA_UNITS`.
+
+    Examples
+    --------
+    >>> [parse_area(text, "亩").hundredths for text in ("1,200 ㎡", "一亩半", "3")]
+    [120000, 100000, 200000]
+    """
+    written = re.sub(
+        "^(?:大约|约)", "", _normalize_quantity_text(text)
+    )  # every area on a list is measured only so exactly
+    found = _AREA.fullmatch(written)
+    if found is None:
+        return _build_quantity(_parse_area_in_mu(written, text) * AREA_UNITS["亩"], "亩", text)
+    own_unit = _AREA_WORDS.get(found["word"], "")
+    if not own_unit and (not unit or (unit.startswith("万") and _find_largest_unit(found["number"]))):
+        raise build_quoting_refusal(_("“%(text)s”是亩还是平方米？请写上单位，像 3.5亩 或 120平方米。"), text)
+    return _build_quantity(_parse_number_part(found["number"], text) * AREA_UNITS[own_unit or unit], own_unit, text)
+
+
+def _parse_area_in_mu(written: str, text: str) -> Fraction:
+    found = _MU_AND_PARTS.fullmatch(written)
+    mu = _parse_number_part(found["number"], text, clipped=False) if found else Fraction(0)
+    if found is None or mu.denominator != 1:
+        raise _build_unreadable_refusal(text)
+    tenths = Fraction(5) if found["half"] else _parse_number_part(found["fen"] or found["last"], text)
+    return mu + tenths / 10 + _parse_number_part(found["li"], text) / 100
+
+
+@lru_cache(maxsize=64)  # asked for every row of a sheet
+def find_area_unit(text: str) -> str:
+    """Return the key of `AREA_UNITS` that a cell or column heading names, or "" for none or several.
+
+    >>> [find_area_unit(text) for text in ("面积（㎡）", "1.2万亩", "面积（万亩）", "面积（亩/平方米）")]
+    ['平方米', '亩', '万亩', '']
+    """
+    written = normalize_input(text[:LONGEST]).lower()
+    named = {_AREA_WORDS[word] for word in _AREA_IN_TEXT.findall(written)}
+    times = _AREA_TIMES.search(written)
+    unit = (times[0][0] if times else "") + named.pop() if len(named) == 1 else ""
+    return unit if unit in AREA_UNITS else ""
+
+
+def parse_percent(text: str, unit: str = "") -> Quantity:
+    """Parse hundredths of a percent; a bare number needs `unit="%"`, and 0.05 is refused as it may mean 5%.
+
+    >>> [parse_percent(text, "%").hundredths for text in ("5%", "百分之二点五", "5‰", "3")]
+    [500, 250, 50, 300]
+    """
+    found = _PERCENT.fullmatch(_normalize_quantity_text(text))
+    value = parse_number(found["number"]) if found else None
+    named = [word for word in (found["before"], found["sign"]) if word] if found else []
+    if value is None or len(named) > 1 or not (named or (unit and not 0 < value < 1)):
+        raise build_quoting_refusal(_("看不懂“%(text)s”。请写上百分号，像 5%% 这样。"), text)
+    return _build_quantity(value / 10 if {"千分之", "‰"} & set(named) else value, "%" if named else "", text)
+
+
+def parse_counted_quantity(text: str, *units: str) -> Quantity:
+    """Parse hundredths of one of the `units`, such as shares or hours; the text may omit the unit.
+
+    >>> parse_counted_quantity("7.5股", "股", "份"), parse_counted_quantity("两百", "小时").hundredths
+    (Quantity(hundredths=750, own_unit='股', rounded=False), 20000)
+    """
+    written = _normalize_quantity_text(text)
+    endings = {unit: normalize_input(unit).lower().replace(" ", "") for unit in units}
+    own_unit = next((unit for unit, ending in endings.items() if ending and written.endswith(ending)), "")
+    number = written.removesuffix(endings.get(own_unit, ""))
+    if not number:
+        raise _build_unreadable_refusal(text)
+    return _build_quantity(_parse_number_part(number, text), own_unit, text)

@@ -1,0 +1,116 @@
+"""Parsing a time of day: alone, after a date, in opening hours or on a sign-in sheet."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from datetime import datetime, time, timedelta
+
+from django.utils.translation import gettext as _
+
+from mulin.core.parsing.numerals import convert_chinese_numerals
+from mulin.core.parsing.text import build_quoting_refusal, normalize_for_parsing
+from mulin.core.refusals import Refusal
+
+HALF_DAY, WHOLE_DAY = timedelta(hours=12), timedelta(days=1)
+DAY_PART_HOURS = {  # the hours that each word covers
+    "凌晨": range(7),
+    **dict.fromkeys(("清晨", "早晨", "早上", "上午", "早", "am"), range(12)),
+    "中午": range(11, 15),
+    **dict.fromkeys(("下午", "午后", "pm"), range(12, 24)),
+    "傍晚": range(16, 24),
+    **dict.fromkeys(("晚上", "晚间", "晚"), range(17, 25)),
+    **dict.fromkeys(("夜里", "夜间", "深夜"), range(19, 25)),
+}
+DAY_PART_PATTERN = "|".join(DAY_PART_HOURS)
+LAST_DOUBTFUL_WRITTEN, LAST_DOUBTFUL_SPOKEN = 6, 7  # 7:30 is mostly the morning, 七点半 as often the evening
+
+_QUARTERS = {"半": 30, "1刻": 15, "3刻": 45}
+_FORMS = tuple(
+    re.compile(rf"(?P<half>{DAY_PART_PATTERN})?{form}(?P<after>am|pm)?")
+    for form in (
+        r"(?P<hour>\d{1,2})[:.;h](?P<minute>\d\d)(?:[:.](?P<second>\d\d)(?:\.(?P<part>\d{1,6})\d*)?|分)?",
+        r"(?P<hour>\d{1,2})(?P<spoken>[点时])(?:(?P<minute>半|[13]刻|\d\d|\d(?=分))(?:分(?:(?P<second>\d\d?)秒)?)?)?[钟整]?",
+        r"差(?P<short>1刻|\d{1,2}(?=分))分?(?P<hour>\d{1,2})(?P<spoken>点)",
+        r"(?P<hour>\d{1,2})(?P<spoken>点)差(?P<short>1刻|\d{1,2}(?=分))分?",
+        r"(?P<hour>\d\d)(?P<minute>\d\d)(?P<second>\d\d)?",
+        r"(?P<hour>\d{1,2})(?=am|pm)",
+    )
+)
+ROUGH_TIME = re.compile("[一二两三四五六七八九]{2}[点时]|点[一二两三四五六七八九]{2}")  # 一两点 is no 12点
+_DIGITS_APART = re.compile(r"\d \d")
+
+
+@dataclass(frozen=True, slots=True)
+class ParsedTime:
+    """A parsed time of day, as a duration since midnight of up to a whole day.
+
+    It is `certain` when it names its half of the day or is written as only a 24-hour clock writes it (02:00, 14:00).
+    It is `doubtful` when it says night where the afternoon or evening is as likely meant (两点, 2:30).
+    """
+
+    after_midnight: timedelta
+    certain: bool
+    doubtful: bool = False
+    spoken: bool = False
+
+    @property
+    def time(self) -> time:
+        """Return the parsed time as a `datetime.time`."""
+        return (datetime.min + self.after_midnight).time()  # noqa: DTZ901 - only the time is used
+
+
+def match_time_of_day(written: str) -> ParsedTime | None:
+    """Parse a whole normalised, lower-case text as a time of day, or return None.
+
+    >>> match_time_of_day("晚上七点半").time.isoformat(), match_time_of_day("两点").doubtful, match_time_of_day("8 30")
+    ('19:30:00', True, None)
+    """
+    figures = convert_chinese_numerals(written)
+    if ROUGH_TIME.search(written) or _DIGITS_APART.search(figures):
+        return None
+    found = next((found for form in _FORMS if (found := form.fullmatch(figures.replace(" ", "")))), None)
+    if found is None:
+        return None
+    parts = {name: part for name, part in found.groupdict().items() if part}
+    minute, short = (_QUARTERS.get(parts.get(name, ""), 0) or int(parts.get(name, 0)) for name in ("minute", "short"))
+    second, micro = int(parts.get("second", 0)), int(parts.get("part", "").ljust(6, "0"))
+    hour = _to_24_hour(parts)
+    if hour is None or max(minute, short, second) > 59:
+        return None
+    read = timedelta(hours=hour, minutes=minute - short, seconds=second, microseconds=micro)
+    certain = bool({"half", "after", "second"} & parts.keys()) or parts["hour"][0] == "0" or hour > 12
+    spoken = "spoken" in parts
+    doubtful = not certain and hour <= (LAST_DOUBTFUL_SPOKEN if spoken else LAST_DOUBTFUL_WRITTEN)
+    return ParsedTime(read, certain, doubtful, spoken) if timedelta() <= read <= WHOLE_DAY else None
+
+
+def _to_24_hour(parts: dict[str, str]) -> int | None:
+    """Return the hour on a 24-hour clock, or None if the named part of the day has no such hour."""
+    hour, halves = int(parts["hour"]), [parts[name] for name in ("half", "after") if name in parts]
+    if hour == 12 and ("am" in halves or ("上午" in halves and "second" in parts)):  # programs write midnight so
+        return 0
+    meant = (hour, hour + 12) if 0 < hour <= 12 or "pm" in halves or "下午" in halves else (hour,)
+    return next((one for one in meant if all(one in DAY_PART_HOURS[half] for half in halves)), None)
+
+
+def build_am_pm_refusal(read: ParsedTime, text: str) -> Refusal:
+    """Build the refusal that asks whether an ambiguous time is morning or afternoon."""
+    early, late = read.time, ParsedTime(read.after_midnight + HALF_DAY, certain=True).time
+    asked = _("“%(text)s”分不清是 %(early)s 还是 %(late)s，请照这样按 24 小时写。")
+    return Refusal(asked % {"text": text.strip()[:40], "early": f"{early:%H:%M}", "late": f"{late:%H:%M}"})
+
+
+def parse_time_of_day(text: str, *, twenty_four: bool = False) -> time:
+    """Parse a time of day such as 8:05, 0805, 8点半 or 下午3点.
+
+    两点 is refused as ambiguous, and so is 2:30 unless the text is known to use a `twenty_four` hour clock.
+    """
+    read = match_time_of_day(normalize_for_parsing(text))
+    if read is None:
+        raise build_quoting_refusal(_("看不懂时间“%(text)s”。请像 08:05 这样写。"), text)
+    if read.after_midnight == WHOLE_DAY:
+        raise build_quoting_refusal(_("“%(text)s”是第二天的零点，请写 00:00。"), text)
+    if read.doubtful and (read.spoken or not twenty_four):
+        raise build_am_pm_refusal(read, text)
+    return read.time

@@ -1,0 +1,102 @@
+"""Actions that record a move within the sub-district, or a departure. They write no register entry."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import date, datetime
+
+from django.db import transaction
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
+
+from mulin.core import gate
+from mulin.core.events import PeopleMoved, PersonLeft, PersonStayed, publish_event
+from mulin.core.gate import Viewer
+from mulin.core.people import departures
+from mulin.core.people.actions.registration import lock_unchanged_person, set_person_address
+from mulin.core.people.models import Departure, Person, Vacancy
+from mulin.core.places.models import Place
+from mulin.core.places.permission import require_permission_at
+from mulin.core.places.queries import COMMUNITIES
+from mulin.core.records.day_corrections import record_date_correction
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Refusal, require
+
+
+def move_person(*, person: Person, to: Place, by: Viewer, now: datetime, based_on: str = "") -> Person:
+    """Move a person to another address, keeping the same record; a person who had left counts as returned.
+
+    An editor at the old address may hand the person to any community; that community's own worker then
+    sets the door.
+    """
+    if to.kind not in COMMUNITIES:
+        require_permission_at(by, "people.edit", to.path)
+    with transaction.atomic():
+        row = lock_unchanged_person(person, based_on)
+        require_permission_at(by, "people.edit", row.place_path)
+        set_person_address(row, to)
+        row.left_on = row.left_noted_at = None
+        row.save(update_fields=["place", "place_path", "household", "left_on", "left_noted_at"])
+        departures.record_return([row], by=by, now=now)
+        publish_event(PeopleMoved((str(row.uuid),), now))
+    return row
+
+
+def undo_departure(
+    *, person: Person, by: Viewer, now: datetime, report: Callable[[str], object] | None = None
+) -> Person:
+    """Undo a departure that was recorded by mistake, and restore what it ended.
+
+    `report` is called with a sentence for each thing that could not be restored as it was.
+    """
+    require_permission_at(by, "people.edit", person.place_path)
+    with transaction.atomic():
+        row = lock_unchanged_person(person, "")
+        require(row.left_on is not None, _("登记上这位就住在这里。"))
+        noted, row.left_on, row.left_noted_at = row.left_noted_at, None, None
+        row.save(update_fields=["left_on", "left_noted_at"])
+        said = departures.undo_departures(Departure.objects.filter(person=row), by=by, now=now)
+        if noted is not None:
+            publish_event(PersonStayed(str(row.uuid), noted, now))
+    for sentence in dict.fromkeys(said):
+        if report is not None:
+            report(sentence)
+    return row
+
+
+def record_departure(
+    *,
+    person: Person,
+    by: Viewer,
+    now: datetime,
+    on: date | None = None,
+    based_on: str = "",
+    died: bool = False,
+    day_unknown: bool = False,
+) -> Person:
+    """Record that a person moved away or died; their voices stay. `died` also ends what outlasts a move."""
+    require_permission_at(by, "people.edit", person.place_path)
+    day = on or to_local_date(now)
+    if day > to_local_date(now):
+        raise Refusal(_("搬走的日子不能在将来。"))
+    if day.year < 1900:
+        raise Refusal(_("搬走的日子太早了，请检查年份。"))
+    with transaction.atomic():
+        row = lock_unchanged_person(person, based_on)
+        corrected = row.left_on is not None
+        record_date_correction(row, gettext_noop("迁出或去世日期"), row.known_left_on, day, ref=by.ref, now=now)
+        # A corrected day keeps the first moment, by which `stay` finds what ended.
+        row.left_on, row.left_noted_at = day, (row.left_on and row.left_noted_at) or now
+        row.left_day_unknown = day_unknown
+        row.save(update_fields=["left_on", "left_noted_at", "left_day_unknown"])
+        (departures.correct_departure if corrected else departures.run_departure_handlers)(
+            row, died=died, by=by, now=now
+        )
+        publish_event(PersonLeft(str(row.uuid), now))
+    return row
+
+
+def close_vacancy(*, vacancy: Vacancy, by: Viewer, now: datetime) -> None:  # noqa: ARG001 - as every action
+    """Close the task of finding a successor without naming one."""
+    gate.require_permission(by, "close", vacancy)
+    Vacancy.objects.filter(pk=vacancy.pk).delete()

@@ -1,0 +1,209 @@
+"""Actions that add, find and edit people. They write no register entry (personal data)."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import datetime
+
+from django.db import transaction
+from django.utils.translation import gettext as _
+
+from mulin.core import gate
+from mulin.core.events import PeopleMoved, publish_event
+from mulin.core.gate import Viewer
+from mulin.core.people import phone as phones
+from mulin.core.people import search
+from mulin.core.people.models import Household, Person
+from mulin.core.people.personal_details import OLDEST
+from mulin.core.people.queries import Namesake, build_namesake, list_residents_by_name, list_second_homes
+from mulin.core.places.actions import clean_place_name
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.normalization import build_name_key, collapse_whitespace
+from mulin.core.places.optimistic_locking import compute_row_fingerprint
+from mulin.core.places.permission import require_permission_at
+from mulin.core.places.queries import get_community_path
+from mulin.core.records import idempotency
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Changed, Refusal
+
+LONGEST_NAME = 120
+EDITED = ("name", "phone", "birth_year", "place_path", "left_on")
+
+
+@dataclass(frozen=True)
+class FindOrAddResult:
+    """The result of `find_or_add_person`: the person found or added, or the candidates to choose from."""
+
+    person: Person | None
+    candidates: tuple[Namesake, ...] = ()
+    added: bool = False
+
+
+def clean_birth_year(year: int | None, now: datetime) -> int | None:
+    """Return a birth year, refusing one that is in the future or implausibly early."""
+    this = to_local_date(now).year
+    if year is not None and not this - OLDEST <= year <= this:
+        raise Refusal(_("出生年份要在 %(first)s 到 %(last)s 之间。") % {"first": this - OLDEST, "last": this})
+    return year
+
+
+def get_or_create_household(place: Place) -> Household | None:
+    """Return a door's household, creating it if missing; None if it has several or the place is no door."""
+    if place.kind != Kind.DOOR:
+        return None
+    households = list(Household.objects.filter(door=place).order_by("pk")[:2])
+    if len(households) > 1:
+        return None
+    return households[0] if households else Household.objects.get_or_create(door=place, label="")[0]
+
+
+def require_residential_place(place: Place) -> None:
+    """Refuse the whole sub-district as an address: a person needs at least a community or village."""
+    if place.kind == Kind.STREET:
+        raise Refusal(_("请至少选到社区或村。"))
+
+
+def add_person(
+    *,
+    name: str,
+    place: Place,
+    by: Viewer,
+    now: datetime,
+    phone: str = "",
+    birth_year: int | None = None,
+    household: Household | None = None,
+    source_key: str = "",
+    key: str = "",
+) -> Person:
+    """Register a person at a door, or in a community if no door is known; a repeated `key` adds nobody."""
+    require_permission_at(by, "people.edit", place.path)
+    require_residential_place(place)
+    kept = clean_place_name(name, LONGEST_NAME)
+    number, year = phones.clean_phone_number(phone), clean_birth_year(birth_year, now)
+    if household is not None and household.door_id != place.pk:
+        raise Refusal(_("这一户不在这个门牌里。"))
+    with transaction.atomic():
+        earlier = idempotency.claim_form_token(key, now=now)
+        if earlier is not None:
+            return Person.objects.select_related("place").get(uuid=earlier)
+        person = Person.objects.create(
+            name=kept,
+            name_key=build_name_key(kept),
+            household=household or get_or_create_household(place),
+            place=place,
+            place_path=place.path,
+            phone=number,
+            birth_year=year,
+            source_key=collapse_whitespace(source_key)[:80],
+            added_at=now,
+        )
+        search.index_person(person)
+        idempotency.store_form_token_result(key, str(person.uuid))
+    return person
+
+
+def find_or_add_person(
+    *,
+    name: str,
+    place: Place,
+    by: Viewer,
+    now: datetime,
+    phone: str = "",
+    birth_year: int | None = None,
+    another: bool = False,
+    key: str = "",
+) -> FindOrAddResult:
+    """Find a person by name in the community, or register a new one.
+
+    A namesake at the same door (or with the same telephone) and with no conflicting birth year is a match,
+    and gets the telephone number if the record has none. Other possible namesakes are returned as
+    candidates; `another` states that the person is none of them.
+    """
+    require_permission_at(by, "people.edit", place.path)
+    kept, number, year = (
+        clean_place_name(name, LONGEST_NAME),
+        phones.clean_phone_number(phone),
+        clean_birth_year(birth_year, now),
+    )
+    with transaction.atomic():
+        Place.objects.select_for_update(no_key=True).get(pk=place.pk)  # two counters, one new person
+        like = [
+            person
+            for person in list_residents_by_name(kept, get_community_path(place.path))
+            if year is None or person.birth_year is None or person.birth_year == year
+        ]
+        sure = [person for person in like if _has_same_door_or_phone(person, place, number)]
+        if not another:
+            if len(sure) == 1:
+                _fill_missing_phone(sure[0], number)
+                return FindOrAddResult(sure[0])
+            if like:
+                return FindOrAddResult(None, tuple(build_namesake(person) for person in sure or like))
+        person = add_person(name=kept, place=place, phone=number, birth_year=year, by=by, now=now, key=key)
+    return FindOrAddResult(person, added=True)
+
+
+def _fill_missing_phone(person: Person, number: str) -> None:
+    if number and not person.phone:
+        person.phone = number
+        person.save(update_fields=["phone"])
+
+
+def _has_same_door_or_phone(person: Person, place: Place, number: str) -> bool:
+    if place.kind == Kind.DOOR and (
+        person.place_id == place.pk or list_second_homes(person).filter(pk=place.pk).exists()
+    ):
+        return True
+    return bool(number) and phones.extract_phone_digits(person.phone) == phones.extract_phone_digits(number)
+
+
+def compute_person_version(person: Person) -> str:
+    """Return a fingerprint of a person's editable fields, used to detect concurrent edits."""
+    return compute_row_fingerprint(person, *EDITED)
+
+
+def lock_unchanged_person(person: Person, based_on: str) -> Person:
+    """Lock and reload a person, refusing if the row has changed since the form was shown."""
+    row = Person.with_guests.select_for_update(no_key=True).get(pk=person.pk)
+    if based_on and compute_person_version(row) != based_on:
+        raise Changed(_("您打开以后，有人改过这一位的登记。您写的还在，请对照新的内容再保存一次。"))
+    return row
+
+
+def update_person(
+    *,
+    person: Person,
+    name: str,
+    by: Viewer,
+    now: datetime,
+    phone: str | None = None,
+    birth_year: int | None = None,
+    place: Place | None = None,
+    based_on: str = "",
+) -> Person:
+    """Update a person's name and birth year and, if given, telephone and address."""
+    kept, year = clean_place_name(name, LONGEST_NAME), clean_birth_year(birth_year, now)
+    number = None if phone is None else phones.clean_phone_number(phone)
+    with transaction.atomic():
+        row = lock_unchanged_person(person, based_on)
+        if by.ref != gate.SYSTEM.ref:
+            gate.require_permission(by, "people.edit", row)
+        row.name, row.name_key, row.birth_year = kept, build_name_key(kept), year
+        if row.birth_date and row.birth_date.year != year:
+            row.birth_date = None
+        row.phone = row.phone if number is None else number
+        moves = place is not None and place.pk != row.place_id
+        if place is not None and moves:
+            require_permission_at(by, "people.edit", place.path)
+            set_person_address(row, place)
+        row.save()
+        if moves:
+            publish_event(PeopleMoved((str(row.uuid),), now))
+        search.index_person(row)
+    return row
+
+
+def set_person_address(person: Person, place: Place) -> None:
+    """Set a person's place and household; the caller saves."""
+    require_residential_place(place)
+    person.place, person.place_path, person.household = place, place.path, get_or_create_household(place)

@@ -1,0 +1,66 @@
+"""Actions that undo mistaken changes to people. They write no register entry (personal data)."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from datetime import datetime
+from typing import Any
+
+from django.db import transaction
+from django.utils.translation import gettext as _
+
+from mulin.core.gate import Viewer
+from mulin.core.people import departures, search
+from mulin.core.people.actions.moves import undo_departure as take_back_leaving
+from mulin.core.people.actions.registration import get_or_create_household
+from mulin.core.people.models import Household, Person
+from mulin.core.places.models import Place
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.references import find_referenced_rows
+from mulin.core.refusals import Refusal
+
+
+def delete_unused_people(
+    *,
+    people: Sequence[Person],
+    by: Viewer,
+    now: datetime,  # noqa: ARG001
+    but: Collection[str] = (),
+) -> dict[int, str]:
+    """Delete people registered by mistake, except those that a card, a voice or any other row refers to.
+
+    Returns, for each person kept, the primary key and the label of the referring model. `but` names models
+    whose references do not count.
+    """
+    for path in {person.place_path for person in people}:
+        require_permission_at(by, "people.edit", path)
+    with transaction.atomic():
+        list(Person.objects.select_for_update().filter(pk__in=[person.pk for person in people]))
+        stay = find_referenced_rows(people, but=(*but, "people.Departure"))
+        gone = [person for person in people if person.pk not in stay]
+        Person.objects.filter(pk__in=[person.pk for person in gone]).delete()
+        homes = {person.household_id for person in gone if person.household_id}
+        Household.objects.filter(pk__in=homes, people=None, label="").delete()
+    return stay
+
+
+def restore_person_fields(*, person: Person, values: Mapping[str, Any], by: Viewer, now: datetime) -> None:
+    """Restore a person's fields to earlier values; undoing a departure also restores what it ended."""
+    require_permission_at(by, "people.edit", person.place_path)
+    with transaction.atomic():
+        if person.left_on and values.get("left_on", person.left_on) is None:
+            take_back_leaving(person=person, by=by, now=now)
+        leaves_again = person.left_on is None and values.get("left_on") is not None
+        for column, value in values.items():
+            setattr(person, column, value)
+        # The restored values may name another place: it must still exist, and permission is checked there too.
+        place = Place.objects.filter(pk=person.place_id).first()
+        if place is None:
+            raise Refusal(_("原来住的地方已经没有了。"))
+        require_permission_at(by, "people.edit", person.place_path)
+        if person.household_id and not Household.objects.filter(pk=person.household_id).exists():
+            person.household = get_or_create_household(place)
+        person.save(update_fields=list(values))
+        if leaves_again:
+            departures.run_departure_handlers(person, by=by, now=now)
+        search.index_person(person)

@@ -1,0 +1,69 @@
+"""The record of residents' data given to other bodies (网络数据安全管理条例, article 12)."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable
+from datetime import datetime
+
+from django.db import connection, transaction
+from django.db.models import QuerySet
+from django.utils.translation import gettext as _
+
+from mulin.core.gate import Viewer
+from mulin.core.people.models import Handover, HandoverSubject, Person
+from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.refusals import require, require_max_length
+
+_INSERT = "INSERT INTO people_handoversubject (handover_id, person_id) VALUES (%s, %s)"
+
+
+def log_data_handover(
+    people: Iterable[Person], *, recipient: str, purpose: str, columns: Iterable[str], viewer: Viewer, now: datetime
+) -> Handover | None:
+    """Record that these columns about these people were given to another body; None if there are no people.
+
+    Each of them can read the recipient, purpose and columns. The caller has already checked that the viewer
+    may see them.
+    """
+    recipient, purpose = (
+        require_max_length(collapse_whitespace(recipient), 120),
+        require_max_length(collapse_whitespace(purpose), 200),
+    )
+    require(recipient, _("请写明这份表交给哪个单位。"))
+    require(purpose, _("请写明这份表的用途。"))
+    keys = list(dict.fromkeys(person.pk for person in people))
+    if not keys:
+        return None
+    with transaction.atomic(), connection.cursor() as cursor:
+        row = Handover.objects.create(
+            recipient=recipient,
+            purpose=purpose,
+            columns=json.dumps(list(dict.fromkeys(map(str, columns))), ensure_ascii=False),
+            count=len(keys),
+            made_at=now,
+            made_by=viewer.ref,
+        )
+        # Not `bulk_create`: on SQLite that sends a query for every 499 rows.
+        cursor.executemany(_INSERT, [(row.pk, key) for key in keys])
+    return row
+
+
+def list_data_handovers(person: Person) -> QuerySet[Handover]:
+    """Return the handovers of data to other bodies that included a person, newest first."""
+    hers = HandoverSubject.objects.filter(person=person).values("handover")
+    return Handover.objects.filter(pk__in=hers).order_by("-made_at", "-pk")
+
+
+def list_own_handovers(viewer: Viewer) -> QuerySet[Handover]:
+    """Return the handovers of data to other bodies that included the signed-in resident."""
+    if not viewer.person:
+        return Handover.objects.none()
+    hers = HandoverSubject.objects.filter(person__uuid=viewer.person).values("handover")
+    return Handover.objects.filter(pk__in=hers).order_by("-made_at", "-pk")
+
+
+def describe_handover(row: Handover) -> str:
+    """Return a sentence for the resident with a data handover's recipient, purpose and columns."""
+    said = _("交给了%(recipient)s，用于%(purpose)s。内容：%(columns)s")
+    return said % {"recipient": row.recipient, "purpose": row.purpose, "columns": _("、").join(json.loads(row.columns))}

@@ -1,0 +1,99 @@
+"""The form question that asks which of several people is meant; nobody is preselected."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from django import forms
+from django.utils.translation import gettext as _
+
+from mulin.core.people.models import Person
+from mulin.core.people.queries import Namesake, build_namesake
+from mulin.core.places.normalization import build_name_key
+from mulin.core.refusals import Refusal
+
+MOST = 8  # who could be meant, as many as one sees at a glance
+NEW = "new"
+LONGEST_ANSWER = 250  # `another` with the longest name and door
+
+
+def build_none_of_them_answer(name: str, door: str = "") -> str:
+    """Return the form value for "none of them", valid only for the name and door that were asked about."""
+    return f"{NEW}:{build_name_key(name)}:{build_name_key(door)}"
+
+
+def is_none_of_them_answer(answer: str, name: str, door: str = "") -> bool:
+    """Return whether a form value rejects all the people shown for this name and door."""
+    return answer in {NEW, build_none_of_them_answer(name, door)}
+
+
+def find_chosen_person(answer: str, people: Sequence[Namesake]) -> Person | None:
+    """Return the candidate that a form value selects, or None."""
+    return next((one.person for one in people if str(one.person.uuid) == answer), None)
+
+
+def describe_namesake(one: Namesake) -> str:
+    """Return the text that tells a person from namesakes: name, door, birth year and masked phone."""
+    born = _("%(year)s 年生") % {"year": one.birth_year} if one.birth_year else ""
+    return " · ".join(part for part in (one.person.name, one.door or _("门牌不详"), born, one.phone) if part)
+
+
+class _PersonChoiceWidget(forms.RadioSelect):
+    """Radio buttons with the first focused and none selected; left out of drafts saved on the device."""
+
+    def use_required_attribute(self, initial: Any) -> bool:  # noqa: ARG002 - Django's signature
+        """Require a choice only if "none of them" is offered; otherwise the browser would block a retyped name."""
+        return any(str(value).startswith(NEW) for value, _label in self.choices)
+
+    def create_option(self, *args: Any, **kwargs: Any) -> dict[str, Any]:
+        """Create a radio option, giving the first one the focus."""
+        option = super().create_option(*args, **kwargs)
+        if option["index"] == "0":
+            option["attrs"]["autofocus"] = True
+        return option
+
+
+def add_person_choice_field(form: forms.Form, name: str, people: Sequence[Namesake], *, other: str = "") -> None:
+    """Turn a hidden form field into a choice between people; `other` is the value for "none of them".
+
+    Without an answer the question comes again, unless the name was retyped and now leaves no doubt.
+    """
+    for field in form.fields.values():
+        field.widget.attrs.pop("autofocus", None)
+    choices = [(str(one.person.uuid), describe_namesake(one)) for one in people]
+    if other:
+        choices.append((other, _("都不是，是另一位")))
+    bound = form[name]
+    bound.label = _("是哪一位？")
+    if other:
+        one = len(people) == 1
+        bound.label = _("同名的有一位，住的地方对不上。是这一位吗？") if one else _("同名的有几位，是哪一位？")
+    bound.field.widget = _PersonChoiceWidget(attrs={"autocomplete": "off", "data-draft-skip": True}, choices=choices)
+    bound.field.required = True
+
+
+def build_too_many_matches_refusal(typed: str) -> Refusal:
+    """Return the refusal for a typed name that matches too many people to list."""
+    return Refusal(_("“%(who)s”有很多位，请多写一个字，或者写门牌。") % {"who": typed[:60]})
+
+
+def resolve_person_or_ask(form: forms.Form, name: str, found: Sequence[Person], *, sure: bool) -> Person:
+    """Return the person that a submitted field means, out of those found.
+
+    If that is not certain, add a choice below the field and raise a `Refusal`.
+    """
+    typed, answer = str(form.cleaned_data[name]), f"{name}_is"
+    if sure and len(found) == 1:
+        return found[0]
+    if len(found) > MOST:
+        raise build_too_many_matches_refusal(typed)
+    people, order = [build_namesake(person) for person in found], list(form.fields)
+    # an answer stays on the form
+    form.fields[answer] = forms.CharField(required=False, max_length=LONGEST_ANSWER, widget=forms.HiddenInput)
+    form.order_fields([*order[: order.index(name) + 1], answer])
+    person = find_chosen_person(form.data.get(answer, ""), people)
+    if person is not None:
+        return person
+    add_person_choice_field(form, answer, people)
+    raise Refusal(_("“%(who)s”可能是下面几位，请选一位。") % {"who": typed[:60]})

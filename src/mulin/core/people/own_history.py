@@ -1,0 +1,41 @@
+"""The history items that come from a resident's own record: registration, departure, consents, requests."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from django.urls import reverse
+from django.utils.translation import gettext as _
+
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.i18n.language import format_short_date
+from mulin.core.people import history, queries
+from mulin.core.people.history import HistoryItem
+from mulin.core.people.models import Consent, Person
+from mulin.core.records.days import start_of_day
+
+
+def _list_record_events(person: Person, viewer: Viewer) -> Iterator[HistoryItem]:
+    yield HistoryItem(person.added_at, _("建立档案"), "")
+    if person.left_on:
+        since = _("%(day)s起不在这里住") % {"day": format_short_date(person.left_on)}
+        since = _("日期不详") if person.left_day_unknown else since
+        yield HistoryItem(person.left_noted_at or start_of_day(person.left_on), _("迁出或去世登记"), since)
+    for consent in gate.filter_visible(Consent.objects.filter(person=person), viewer, "read"):
+        yield HistoryItem(consent.given_at, _("授权同意"), consent.get_purpose_display())
+        if consent.withdrawn_at:
+            yield HistoryItem(consent.withdrawn_at, _("撤回授权"), consent.get_purpose_display())
+    for row in queries.list_data_requests(viewer).filter(person=person):
+        url = reverse("access:request", args=[row.uuid])
+        yield HistoryItem(
+            row.asked_at, _("资料申请"), f"{row.get_kind_display()} · {row.thread.number}", row.status, url
+        )
+
+
+def _list_latest_record_events(person: Person, viewer: Viewer, most: int) -> list[HistoryItem]:
+    return sorted(_list_record_events(person, viewer), key=lambda one: one.at, reverse=True)[:most]
+
+
+def register_history() -> None:
+    history.register("people", _list_latest_record_events)

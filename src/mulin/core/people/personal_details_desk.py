@@ -1,0 +1,170 @@
+"""Staff pages that edit a resident's personal details and identity number, and reveal the number."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import Any
+from uuid import UUID
+
+from django import forms
+from django.contrib import messages
+from django.http import HttpResponse
+from django.shortcuts import redirect
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy, gettext_noop
+from django.views.decorators.cache import never_cache
+
+from mulin.core.forms.fields import DayField
+from mulin.core.parsing.identity_numbers import parse_identity_number
+from mulin.core.people.actions import personal_details as actions
+from mulin.core.people.choices import ETHNICITIES, OTHER_ETHNICITIES, HukouKind, Relation, Sex
+from mulin.core.people.identity_numbers import read_identity_numbers
+from mulin.core.people.models import SENSITIVE, IdentityNumber, Person
+from mulin.core.people.personal_details import PARTICULARS
+from mulin.core.people.record_desk import build_person_page_subject, get_person_or_404, render_person_record
+from mulin.core.people.sensitive_reads import may_see_sensitive_data, read_ethnicities
+from mulin.core.places.permission import require_permission_at
+from mulin.core.refusals import Refusal
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import Action, serve_action
+from mulin.core.workbench.action_pages import get_requested_action
+
+_UNKNOWN = ("", gettext_lazy("不详"))
+
+
+class ParticularsForm(forms.Form):
+    """The form for the optional personal details that higher authorities' forms ask for."""
+
+    birth_date = DayField(label=gettext_lazy("出生日期"), required=False)
+    sex = forms.ChoiceField(label=gettext_lazy("性别"), choices=[_UNKNOWN, *Sex.choices], required=False)
+    relation = forms.ChoiceField(
+        label=gettext_lazy("与户主关系"), choices=[_UNKNOWN, *Relation.choices], required=False
+    )
+    ethnicity = forms.ChoiceField(
+        label=gettext_lazy("民族"),
+        choices=[_UNKNOWN, *((name, name) for name in (*ETHNICITIES, *OTHER_ETHNICITIES))],
+        required=False,
+    )
+    hukou_kind = forms.ChoiceField(
+        label=gettext_lazy("户籍类别"), choices=[_UNKNOWN, *HukouKind.choices], required=False
+    )
+    hukou_address = forms.CharField(label=gettext_lazy("户籍地址"), max_length=200, required=False)
+    despite_number = forms.BooleanField(
+        label=gettext_lazy("已核对：和身份证号不一致，仍按这里填的保存"), required=False, widget=forms.HiddenInput
+    )
+    based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
+
+    def __init__(self, *args: Any, with_ethnicity: bool, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        if not with_ethnicity:
+            del self.fields["ethnicity"]
+
+
+class IdentityNumberForm(forms.Form):
+    """The form for an identity number; `right` is asked only if the number and the record disagree."""
+
+    number = forms.CharField(
+        label=gettext_lazy("身份证号"), max_length=40, widget=forms.TextInput(attrs={"autocomplete": "off"})
+    )
+    right = forms.ChoiceField(
+        label=gettext_lazy("以哪个为准"),
+        choices=[
+            (actions.NUMBER, gettext_lazy("以身份证号为准，同时更正档案")),
+            (actions.RECORD, gettext_lazy("档案没错，只登记号码")),
+        ],
+        required=False,
+        widget=forms.HiddenInput,
+    )
+
+    def clean_number(self) -> str:
+        """Validate the identity number, reporting a problem as a field error."""
+        try:
+            return parse_identity_number(self.cleaned_data["number"])
+        except Refusal as refusal:
+            raise forms.ValidationError(str(refusal)) from refusal
+
+
+def _get_person_for_sensitive_access(request: Request, uuid: UUID) -> Person:
+    person = get_person_or_404(request.viewer, uuid)
+    require_permission_at(request.viewer, SENSITIVE, person.place_path)
+    return person
+
+
+@declare_page_access(verb="people.edit", post=True)
+@never_cache
+def edit_resident_particulars(request: Request, uuid: UUID) -> HttpResponse:
+    """Edit a resident's birth date, sex, relation to the head, ethnicity and household registration."""
+    viewer, now = request.viewer, timezone.now()
+    person = get_person_or_404(viewer, uuid, "people.edit")
+    initial = {name: getattr(person, name) for name in PARTICULARS} | {
+        "based_on": actions.compute_particulars_version(person)
+    }
+    if person.ethnicity:
+        # Called only to log the access: the form shows the stored ethnicity.
+        read_ethnicities([person], viewer=viewer, purpose=gettext_noop("更正居民档案"), now=now)
+
+    def run(form: ParticularsForm) -> None:
+        data = form.cleaned_data
+        try:
+            actions.update_particulars(
+                person=person,
+                values={name: data[name] for name in PARTICULARS if name in data},
+                based_on=data["based_on"],
+                despite_number=data["despite_number"],
+                by=viewer,
+                now=now,
+            )
+        except actions.Disagreement:
+            # The override is offered only after a conflict, on the form that is shown again.
+            form.fields["despite_number"].widget = forms.CheckboxInput()
+            raise
+
+    form = partial(ParticularsForm, with_ethnicity=may_see_sensitive_data(viewer, person), initial=initial)
+    note = _("都可以不填，办事、填表用得着才登记。有了出生日期，年龄和选民资格都按周岁算。")
+    action = Action(_("编辑基本信息"), run, form, note=note, button=_("保存"))
+    return serve_action(request, build_person_page_subject(person), action)
+
+
+@declare_page_access(verb=SENSITIVE, post=True)
+@never_cache
+def edit_identity_number(request: Request, uuid: UUID) -> HttpResponse:
+    """Set a resident's identity number, or with `do=remove` delete it; the stored one is not shown."""
+    viewer, now, person = request.viewer, timezone.now(), _get_person_for_sensitive_access(request, uuid)
+    if get_requested_action(request) == "remove":
+        removal = Action(
+            _("删除身份证号"),
+            lambda _form: actions.remove_identity_number(person=person, by=viewer, now=now),
+            note=_("号码删除后不能恢复。出生日期和性别保留。"),
+            success=_("身份证号已删除。"),
+        )
+        return serve_action(request, build_person_page_subject(person), removal, "remove")
+
+    def run(form: IdentityNumberForm) -> None:
+        try:
+            taken = actions.set_identity_number(person=person, by=viewer, now=now, **form.cleaned_data)
+        except actions.Disagreement:
+            form.fields["right"].widget = forms.RadioSelect(choices=form.fields["right"].widget.choices)
+            form.fields["right"].required = True
+            raise
+        person.refresh_from_db()
+        said = _("身份证号已登记。按号码填入了：%(facts)s。") if taken else _("身份证号已登记。")
+        worded = {"birth_date": _("%(day)s 生") % {"day": person.birth_date}, "sex": person.get_sex_display()}
+        messages.success(request, said % {"facts": _("，").join(worded[name] for name in taken)})
+
+    label = _("更正身份证号") if IdentityNumber.objects.filter(person=person).exists() else _("登记身份证号")
+    note = _("号码加密保存，每次查看都有记录。档案里没有出生日期和性别的，按号码填入。办事用得着才登记。")
+    action = Action(label, run, IdentityNumberForm, note=note, button=_("保存"), success="")
+    return serve_action(request, build_person_page_subject(person), action)
+
+
+@declare_page_access(verb=SENSITIVE, get=False, post=True)
+@never_cache
+def reveal_identity_number(request: Request, uuid: UUID) -> HttpResponse:
+    """Show a resident's record with the identity number, and log the access."""
+    person, purpose = _get_person_for_sensitive_access(request, uuid), gettext_noop("办事时核对身份")
+    number = read_identity_numbers([person], viewer=request.viewer, purpose=purpose, now=timezone.now()).get(person.pk)
+    if number is None:
+        messages.warning(request, _("没有读得出来的身份证号。"))
+        return redirect("people:person", uuid)
+    return render_person_record(request, person, identity_number=number)

@@ -1,0 +1,107 @@
+"""The section of a resident's record with personal details, identity number, marks and data handovers."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import date, datetime
+from typing import Any
+
+from django.urls import reverse
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
+
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.people import encryption, entry_text
+from mulin.core.people.badges import TONES
+from mulin.core.people.data_handovers import describe_handover, list_data_handovers
+from mulin.core.people.mark_kinds import get_mark_kinds_by_code
+from mulin.core.people.models import IdentityNumber, Mark, MarkKind, Person
+from mulin.core.people.sensitive_reads import authorize_sensitive_read, may_see_sensitive_data, read_ethnicities
+from mulin.core.records.days import to_local_date
+from mulin.core.workbench import Link
+
+PURPOSE = gettext_noop("查看居民档案")
+HANDOVERS = 20  # the newest; her copy has all
+
+
+@dataclass(frozen=True)
+class MarkDisplayRow:
+    """A resident's mark as shown on the record page on a given day."""
+
+    mark: Mark
+    kind: MarkKind
+    today: date
+
+    @property
+    def tone(self) -> str:
+        """The mark's colour in lists and on the building page."""
+        return TONES.get(self.mark.kind, "")
+
+    @property
+    def is_over(self) -> bool:
+        """Whether the mark's last day has passed."""
+        return self.mark.ends_on is not None and self.mark.ends_on < self.today
+
+    @property
+    def holds(self) -> bool:
+        """Whether the mark has begun and not yet ended."""
+        return not self.is_over and (self.mark.starts_on or self.today) <= self.today
+
+    @property
+    def is_due(self) -> bool:
+        """Whether the mark is due for review."""
+        return not self.is_over and self.mark.check_due_on <= self.today
+
+
+def _list_mark_rows(person: Person, viewer: Viewer, now: datetime) -> list[MarkDisplayRow]:
+    marks = list(gate.filter_visible(Mark.objects.in_use().filter(person=person), viewer, "list").order_by("pk"))
+    if not marks:
+        return []
+    # Called to log the access; the query above has already applied the permission.
+    authorize_sensitive_read([person], field="marks", purpose=PURPOSE, viewer=viewer, now=now)
+    kinds = get_mark_kinds_by_code()
+    return sorted(
+        (MarkDisplayRow(mark, kinds[mark.kind], to_local_date(now)) for mark in marks), key=lambda line: line.is_over
+    )
+
+
+def _get_identity_number_state(person: Person) -> str:
+    """Return "kept" or "lost" for a stored identity number's key, or "" if none is stored; decrypts nothing."""
+    key = IdentityNumber.objects.filter(person=person).values_list("under_key", flat=True).first()
+    return (
+        "" if key is None else "kept" if any(one.name == key for one in encryption.list_encryption_keys()) else "lost"
+    )
+
+
+def build_particulars_context(person: Person, viewer: Viewer, now: datetime) -> dict[str, Any]:
+    """Return the context of `people/particulars.html`, and log access to the sensitive data it shows."""
+    if not may_see_sensitive_data(viewer, person):
+        return {}
+    handovers = list(list_data_handovers(person)[:HANDOVERS])
+    names = entry_text.get_actor_names(row.made_by for row in handovers)
+    ethnicities = read_ethnicities([person], viewer=viewer, purpose=PURPOSE, now=now) if person.ethnicity else {}
+    return {
+        "sees_sensitive": True,
+        "ethnicity": ethnicities.get(person.pk, ""),
+        "number_state": _get_identity_number_state(person),
+        "marks": _list_mark_rows(person, viewer, now),
+        "handovers": [(row.made_at, names.get(row.made_by, ""), describe_handover(row)) for row in handovers],
+    }
+
+
+def list_particulars_action_links(person: Person, context: dict[str, Any]) -> list[Link]:
+    """Return the menu links (更多操作) that edit a resident's details, identity number and marks."""
+
+    def link(label: str, name: str, icon: str, query: str = "") -> Link:
+        return Link(label, reverse(f"people:{name}", args=[person.uuid]) + query, icon, _("基本信息和标签"))
+
+    links = [link(_("编辑基本信息"), "particulars", "pencil-line")]
+    if context.get("number_state"):
+        links += [
+            link(_("更正身份证号"), "number", "key-round"),
+            link(_("删除身份证号"), "number", "trash-2", "?do=remove"),
+        ]
+    elif context:
+        links.append(link(_("登记身份证号"), "number", "key-round"))
+    return [*links, link(_("添加标签"), "add_mark", "plus")] if context else links

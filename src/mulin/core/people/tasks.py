@@ -1,0 +1,110 @@
+"""Staff tasks of `people`: data requests, vacancies, guests to identify, marks to review, kinds to approve."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+from uuid import UUID
+
+from django.db.models import QuerySet, Value
+from django.urls import reverse
+from django.utils.translation import gettext_lazy as _
+
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.people import guests
+from mulin.core.people.marks import list_marks_due_for_review
+from mulin.core.people.models import APPROVE, SENSITIVE, DataRequest, MarkKind, Vacancy
+from mulin.core.records import tasks
+
+
+def _list_open_data_requests(viewer: Viewer, _now: datetime) -> QuerySet[DataRequest]:
+    """Return the open data requests a viewer must answer; erasures only with the permission to erase."""
+    rows = gate.filter_visible(DataRequest.objects.filter(state=DataRequest.State.OPEN), viewer, "list")
+    rows = rows.filter(viewer.build_scope_filter("people.edit"))
+    return rows.exclude(kind=DataRequest.Kind.ERASURE) | rows.filter(viewer.build_scope_filter("people.erase"))
+
+
+def _list_mark_kinds_to_approve(viewer: Viewer, _now: datetime) -> QuerySet[MarkKind]:
+    rows = gate.filter_visible(MarkKind.objects.filter(approved_at=None, retired_at=None), viewer, "list")
+    return rows.filter(viewer.build_scope_filter(APPROVE)).exclude(proposed_by=viewer.ref)
+
+
+def register_tasks() -> None:
+    tasks.register(
+        tasks.TaskType(
+            name="people.request",
+            title=_("答复资料申请"),
+            verb="people.edit",
+            rows=_list_open_data_requests,
+            day="due_on",
+            text="thread__number",
+            key="uuid",
+            person="person__uuid",
+            pile_url=lambda: reverse("access:requests"),
+            by="recorded_by",
+            url=lambda key: reverse("access:request", args=[UUID(key)]),
+            covers=("people.DataRequest.due_on",),
+        )
+    )
+    tasks.register(
+        tasks.TaskType(
+            name="people.vacancy",
+            title=_("找人接替"),
+            verb="people.read",
+            rows=lambda viewer, _now: gate.filter_visible(Vacancy.objects.all(), viewer, "list"),
+            day="opened_at",
+            due=lambda day: day + timedelta(days=7),
+            text="title",
+            key="uuid",
+            person="person__uuid",
+            url=lambda key: reverse("people:vacancy", args=[UUID(key)]),
+        )
+    )
+    tasks.register(
+        tasks.TaskType(
+            name="people.guest",
+            title=_("核实来宾是不是同名的居民"),
+            verb="people.edit",
+            rows=lambda viewer, _now: guests.list_guests_with_namesakes().filter(
+                viewer.build_scope_filter("people.edit")
+            ),
+            day="added_at",
+            due=lambda day: day + timedelta(days=3),
+            text="place__name",
+            key="uuid",
+            person="uuid",
+            pile_url=lambda: reverse("people:guests"),
+            url=lambda key: reverse("people:person", args=[UUID(key)]),
+        )
+    )
+    tasks.register(
+        tasks.TaskType(
+            name="people.mark",
+            title=_("核实居民标签"),
+            verb=SENSITIVE,
+            rows=list_marks_due_for_review,
+            day="check_due_on",
+            text=Value(""),
+            key="uuid",
+            person="person__uuid",
+            sensitive="marks",
+            place="person__place_path",
+            by="checked_by",
+            pile_url=lambda: reverse("people:marks_due"),
+            url=lambda key: reverse("people:mark", args=[UUID(key)]),
+            covers=("people.Mark.check_due_on",),
+        )
+    )
+    tasks.register(
+        tasks.TaskType(
+            name="people.mark_kind",
+            title=_("审核自设标签"),
+            verb=APPROVE,
+            rows=_list_mark_kinds_to_approve,
+            day="proposed_at",
+            due=lambda day: day + timedelta(days=7),
+            text="name",
+            key="uuid",
+            url=lambda key: reverse("people:mark_kind", args=[UUID(key)]),
+        )
+    )

@@ -1,0 +1,57 @@
+"""Models of the path network and of local corrections to it."""
+
+from __future__ import annotations
+
+import uuid
+
+from django.db import models
+from django.utils.translation import gettext_lazy as _
+
+
+class Survey(models.Model):
+    """One import of the walking network, stored whole as the engine's arrays in `data`; the newest applies.
+
+    Nobody queries a single way, so separate rows would only have to be put together again.
+    """
+
+    source = models.CharField(max_length=200)
+    credit = models.CharField(max_length=120, blank=True)  # what a map made of it has to say
+    ways = models.PositiveIntegerField()
+    data = models.BinaryField()
+    added_by = models.CharField(max_length=60)
+    added_at = models.DateTimeField()
+
+
+class EditKind(models.TextChoices):
+    """The kind of a local correction to the walking network: a gate, a path, a ramp or a closure."""
+
+    GATE = "gate", _("有一道门")
+    PATH = "path", _("有一条小路")
+    RAMP = "ramp", _("台阶边上有坡道")
+    CLOSED = "closed", _("施工，走不通")
+
+
+class WayEdit(models.Model):
+    """A dated local correction to the walking network; it can be ended but is never changed.
+
+    `points` is JSON text, [[lon_e7, lat_e7], …]: one point, or the course of a path. `hours` are those of a gate.
+    """
+
+    uuid = models.UUIDField(unique=True, default=uuid.uuid4)
+    kind = models.CharField(max_length=10, choices=EditKind.choices)
+    place_path = models.CharField(max_length=120, db_index=True)
+    name = models.CharField(max_length=80, blank=True)
+    points = models.TextField()
+    steps = models.BooleanField(default=False)  # a path that is stairs
+    hours = models.CharField(max_length=200, blank=True)
+    source = models.CharField(max_length=200)
+    starts_on = models.DateField()
+    ends_on = models.DateField(null=True, blank=True)
+    set_by = models.CharField(max_length=60)
+    set_at = models.DateTimeField()
+
+
+class MapVersion(models.Model):
+    """A single row whose token changes whenever ways, edits, facilities or buildings do (`places.walking_network`)."""
+
+    token = models.CharField(max_length=36)

@@ -1,0 +1,1 @@
+"""What apps offer for publication: newspaper stories, chat group posts and budget results."""

@@ -1,0 +1,142 @@
+"""Participatory budget results (先办哪几样) from `engines.budget`, worded alike for meetings and surveys.
+
+Apps that publish such results add a source with `register`; others find them by register number
+with `list_budget_results`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+
+from django.utils.translation import gettext as _
+from django.utils.translation import ngettext
+
+from mulin.core.gate import Viewer
+from mulin.core.i18n.language import is_english_active
+from mulin.core.parsing.amounts import format_amount
+from mulin.core.registry import Registry
+from mulin.engines import typeset
+from mulin.engines.budget import Line, Outcome, State
+
+HIDDEN = -1  # in place of a figure that would tell about a few people
+
+
+@dataclass(frozen=True)
+class BudgetOptionRow:
+    """One option of a budget result; `ticks` (votes) is None if hidden, and `why` says what the option lacked."""
+
+    number: int
+    name: str
+    cost: str
+    ticks: int | None
+    state: str
+    why: str
+
+    @property
+    def label(self) -> str:
+        """Return the option's outcome in words: funded, tied, awaiting a meeting, or not funded."""
+        labels: dict[str, str] = {State.CHOSEN: _("排上了"), State.TIED: _("勾数一样"), State.WAITING: _("等会上定")}
+        return labels.get(self.state) or _("没排上")
+
+    @property
+    def tone(self) -> str:
+        """Return the colour style of the option's tag."""
+        return "done" if self.state == State.CHOSEN else "closed" if self.state == State.OUT else "soon"
+
+    @property
+    def ticked(self) -> str:
+        """Return the option's number of votes in words."""
+        if self.ticks is None:
+            return _("勾数不显示")
+        return ngettext("%(n)s 个勾", "%(n)s 个勾", self.ticks) % {"n": self.ticks}
+
+
+@dataclass(frozen=True)
+class BudgetResult:
+    """A participatory budget result for display: its options and notes about the whole."""
+
+    title: str
+    rows: list[BudgetOptionRow]
+    notes: list[str]
+
+    @property
+    def summary(self) -> str:
+        """Return the result's notes as one paragraph."""
+        return _join_sentences(self.notes)
+
+    def blocks(self) -> list[typeset.Block]:
+        """Return the result as typesetting blocks for a PDF."""
+        columns = [typeset.Column(_("办什么"), 5), typeset.Column(_("要多少"), 4), typeset.Column(_("结果"), 8)]
+        rows = [
+            (f"{row.number}. {row.name}", row.cost, " · ".join(filter(None, [row.label, row.ticked, row.why])))
+            for row in self.rows
+        ]
+        return [typeset.Table(columns, rows), typeset.Paragraph(self.summary)]
+
+
+def _join_sentences(sentences: Sequence[str]) -> str:
+    return (" " if is_english_active() else "").join(sentences)
+
+
+def _describe_shortfall(line: Line, unit: str) -> str:
+    parts = []
+    if line.ticks_missing > 0:
+        more = ngettext("再多 %(n)s 个勾就排上了。", "再多 %(n)s 个勾就排上了。", line.ticks_missing)
+        parts.append(more % {"n": line.ticks_missing})
+    if line.shares_missing > 0:
+        short = format_amount(-(-line.shares_missing // 100) * 100, unit)
+        parts.append(_("勾它的人剩下的份额合起来，差 %(amount)s。") % {"amount": short})
+    elif line.shares_missing == HIDDEN:
+        parts.append(_("勾它的人剩下的份额合起来不够。"))
+    if line.money_missing:
+        parts.append(_("要用剩下的办，还差 %(amount)s。") % {"amount": format_amount(line.money_missing, unit)})
+    elif line.shares_missing and line.ticks:
+        parts.append(_("没分掉的还够办这一样。"))
+    return _join_sentences(parts)
+
+
+def _describe_budget_outcome(outcome: Outcome, names: Sequence[str], unit: str) -> list[str]:
+    sums = {name: format_amount(getattr(outcome, name), unit) for name in ("money", "spent", "left")}
+    notes = [_("一共 %(money)s，排上的要 %(spent)s，剩 %(left)s。") % sums]
+    for tie in outcome.ties:
+        level = {"names": _("、").join(_("“%(option)s”") % {"option": names[int(key) - 1]} for key in tie)}
+        if any(key in outcome.chosen for key in tie):
+            notes.append(_("%(names)s不相上下，照事先公布的，列在前面的先排。") % level)
+        else:
+            notes.append(_("%(names)s勾数一样，不够都办。") % level)
+    if outcome.left and len(outcome.chosen) < len(outcome.lines):
+        notes.append(_("剩下的怎么用，开会定。"))
+    if any(line.ticks == HIDDEN for line in outcome.lines):
+        notes.append(_("勾的或者没勾的只有几个人时，不显示勾数，照样算在里面。"))
+    return notes
+
+
+def build_budget_result(title: str, names: Sequence[str], outcome: Outcome, unit: str = "") -> BudgetResult:
+    """Put a budget outcome into words; its keys index `names` from 1, and its amounts are in hundredths."""
+    rows = [
+        BudgetOptionRow(
+            int(line.key),
+            names[int(line.key) - 1],
+            format_amount(line.cost, unit),
+            None if line.ticks == HIDDEN else line.ticks,
+            line.state,
+            _describe_shortfall(line, unit),
+        )
+        for line in outcome.lines
+    ]
+    return BudgetResult(title, rows, _describe_budget_outcome(outcome, names, unit))
+
+
+BudgetResultSource = Callable[[str, Viewer], list[BudgetResult]]
+_sources: Registry[str, BudgetResultSource] = Registry()
+
+
+def register(name: str, source: BudgetResultSource) -> None:
+    """Register a function that returns the final budget results under a register number, as a viewer may see them."""
+    _sources.add(name, source)
+
+
+def list_budget_results(number: str, viewer: Viewer) -> list[BudgetResult]:
+    """Return every final budget result under a register number that the viewer may read."""
+    return [one for source in _sources.values() for one in source(number, viewer)]

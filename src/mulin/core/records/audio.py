@@ -1,0 +1,152 @@
+"""Audio recordings: validating an upload, converting it to AAC, and serving it to a player."""
+
+from __future__ import annotations
+
+import hashlib
+import io
+import tempfile
+import wave
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass
+from pathlib import Path
+
+import numpy as np
+from django.http import HttpRequest, HttpResponse
+from django.utils.translation import gettext as _
+
+from mulin.core.media import audio_lengths, ffmpeg, formats
+from mulin.core.records import attachments
+from mulin.core.refusals import Refusal
+
+MAX_SECONDS = 60
+GRACE = 0.9  # seconds: a recorder that is stopped at the minute writes a little more
+SILENCE_THRESHOLD = 100  # of 32,768, or -50 dB: silent is what is never louder for a fiftieth of a second
+RATE = 8000  # samples a second, enough to tell speech from silence
+FFMPEG_TIMEOUT_SECONDS = 20  # seconds that ffmpeg may take while somebody waits for the page
+CONVERTED = "audio/mp4"
+SUFFIXES = {
+    "audio/mp4": ".m4a",
+    "audio/mpeg": ".mp3",
+    "audio/wav": ".wav",
+    "audio/webm": ".webm",
+    "audio/ogg": ".ogg",
+    "audio/amr": ".amr",
+    "audio/aac": ".aac",
+}
+
+
+class BadSound(Refusal, ValueError):  # noqa: N818 - named by what it is
+    """Raised when a recording cannot be accepted; the message says why and what to do."""
+
+
+@dataclass(frozen=True)
+class ValidatedRecording:
+    """An audio recording that passed `validate_recording`."""
+
+    data: bytes
+    content_type: str
+
+    @property
+    def sha256(self) -> str:
+        """Return the SHA-256 by which a register entry refers to the recording."""
+        return hashlib.sha256(self.data).hexdigest()
+
+
+@contextmanager
+def _write_temporary_file(data: bytes) -> Iterator[Path]:
+    with tempfile.TemporaryDirectory(prefix="mulin-sound-") as folder:  # an MP4 cannot be read from a pipe
+        path = Path(folder) / "source"
+        path.write_bytes(data)
+        yield path
+
+
+def _is_silent(samples: bytes, per_second: int) -> bool:
+    """Return whether 16-bit samples are silent, measured by deviation so that a constant offset counts as silence."""
+    values, size = np.frombuffer(samples, "<i2", len(samples) // 2), max(per_second // 50, 1)
+    windows = values[: len(values) // size * size].reshape(-1, size)
+    return not bool((windows.std(axis=1) > SILENCE_THRESHOLD).any())
+
+
+def _measure_with_ffmpeg(data: bytes) -> tuple[float, bool]:
+    """Return a recording's seconds, counted only just past the limit, and whether it is silent."""
+    with _write_temporary_file(data) as source:
+        samples = ffmpeg.run_ffmpeg_tool(
+            "ffmpeg", *ffmpeg.SAFE_INPUT_ARGS, "-i", source, "-map", "0:a:0", "-t", str(MAX_SECONDS + 2), "-ac", "1",
+            "-ar", str(RATE), "-f", "s16le", "-", patience=FFMPEG_TIMEOUT_SECONDS,
+        )  # fmt: skip
+    return len(samples) / 2 / RATE, _is_silent(samples, RATE)
+
+
+def _measure_from_headers(data: bytes, content_type: str) -> tuple[float, bool]:
+    """Return a recording's seconds and whether it is silent, without ffmpeg; only WAV samples are examined."""
+    if content_type == "audio/mp4" and not formats.read_mp4_codecs(io.BytesIO(data)).sound:
+        raise formats.Broken
+    if content_type == "audio/webm" and b"A_OPUS" not in data and b"A_VORBIS" not in data:
+        raise formats.Broken
+    seconds = audio_lengths.measure_audio_seconds(data)
+    if content_type == "audio/wav":
+        with suppress(wave.Error, EOFError, RuntimeError), wave.open(io.BytesIO(data)) as file:
+            if file.getsampwidth() == 2:
+                return seconds, _is_silent(file.readframes(len(data)), file.getframerate() * file.getnchannels())
+    return seconds, not seconds and content_type not in {"audio/webm", "audio/mp4"}  # a short stream names no length
+
+
+def validate_recording(recording: bytes | ValidatedRecording) -> ValidatedRecording:
+    """Return an upload as a validated recording, with its format detected from the bytes.
+
+    Raises
+    ------
+    BadSound
+        It is too large, no sound, too long or silent.
+    """
+    if isinstance(recording, ValidatedRecording):
+        return recording
+    no_sound = _("这个文件不是录音，或者已经损坏。请重新录一段，或者直接写字。")
+    content_type = audio_lengths.detect_audio_type(recording)
+    if not content_type:
+        raise BadSound(no_sound)
+    if len(recording) > attachments.BYTES:
+        raise BadSound(_("文件太大了，最多 %(most)s MB。") % {"most": attachments.MEGABYTES})
+    try:
+        seconds, silent = (
+            _measure_with_ffmpeg(recording)
+            if ffmpeg.is_ffmpeg_installed()
+            else _measure_from_headers(recording, content_type)
+        )
+    except formats.Broken as error:
+        raise BadSound(no_sound) from error
+    if seconds > MAX_SECONDS + GRACE:
+        raise BadSound(_("录音太长了，一段最多 60 秒。请录短一点，没说完的可以再补充。"))
+    if silent:
+        raise BadSound(_("录音里没有声音。请靠近手机再录一次，或者直接写字。"))
+    return ValidatedRecording(recording, content_type)
+
+
+def convert_to_aac(data: bytes) -> ValidatedRecording | None:
+    """Convert a recording to mono 24 kbit/s AAC without video or metadata; None if ffmpeg is absent or fails."""
+    if not ffmpeg.is_ffmpeg_installed():
+        return None
+    with _write_temporary_file(data) as source:
+        target = source.with_name("target")
+        try:
+            ffmpeg.run_ffmpeg_tool(
+                "ffmpeg", *ffmpeg.SAFE_INPUT_ARGS, "-i", source, "-map", "0:a:0", *ffmpeg.STRIP_METADATA_ARGS, "-ac", "1", "-ar", "24000",
+                "-c:a", "aac", "-b:a", "24k", "-fflags", "+bitexact", "-flags:a", "+bitexact",
+                "-movflags", "+faststart", "-f", "ipod", target,
+            )  # fmt: skip
+        except formats.Broken:
+            return None
+        return ValidatedRecording(target.read_bytes(), CONVERTED)
+
+
+def serve_recording(request: HttpRequest, data: bytes, content_type: str) -> HttpResponse:
+    """Return a response with the recording or the requested byte range; Safari needs range support to play."""
+    headers = {"Accept-Ranges": "bytes", "Cache-Control": "private, no-store"}
+    asked = formats.parse_range_header(len(data), request.headers.get("Range", ""))
+    if asked is None:
+        return HttpResponse(data, content_type, headers=headers)
+    if not asked:
+        return HttpResponse(status=416, headers={**headers, "Content-Range": f"bytes */{len(data)}"})
+    headers["Content-Range"] = f"bytes {asked.start}-{asked[-1]}/{len(data)}"
+    return HttpResponse(data[asked.start : asked.stop], content_type, status=206, headers=headers)

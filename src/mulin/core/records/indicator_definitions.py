@@ -1,0 +1,203 @@
+"""The registry of indicator definitions, for the "four distances" and the four outcomes.
+
+Each app registers its own in `AppConfig.ready`. A definition yields one `Observation` for each thing it counts;
+summing, storing and suppressing small counts is the same for all (`core.indicators.compute`, `core.indicators.queries`).
+
+A definition in force is never edited. Register it again with the next `version` and its first day.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, field
+from datetime import date, datetime, timedelta
+from enum import Enum, auto
+from typing import Any, NamedTuple, TypeVar
+
+from django.utils.functional import Promise
+from django.utils.translation import gettext_lazy as _
+from django.utils.translation import pgettext_lazy
+
+from mulin.core.records.days import end_of_day, start_of_day
+from mulin.core.registry import Registry
+
+Text = str | Promise
+T = TypeVar("T")
+
+DISTANCES = {"voice": _("民情沟通"), "care": _("弱势关爱"), "culture": _("文化惠民"), "contact": _("组织渗透")}
+OUTCOMES = {
+    "recognition": pgettext_lazy("outcome", "认同"),
+    "participation": pgettext_lazy("outcome", "参与"),
+    "respect": pgettext_lazy("outcome", "尊重"),
+    "happiness": pgettext_lazy("outcome", "幸福"),
+}
+THINGS, DOORS = _("%(n)s 件里有 %(good)s 件。"), _("%(n)s 户里有 %(good)s 户。")
+PEOPLE = _("%(n)s 位里有 %(good)s 位。")
+
+
+def shift_month(day: date, months: int) -> date:
+    """Return the first day of the month that lies `months` after the month of a day.
+
+    >>> shift_month(date(2026, 12, 16), 1), shift_month(date(2026, 1, 31), -1)
+    (datetime.date(2027, 1, 1), datetime.date(2025, 12, 1))
+    """
+    year, month = divmod(day.year * 12 + day.month - 1 + months, 12)
+    return date(year, month + 1, 1)
+
+
+def last_day_of_month(month: date) -> date:
+    return shift_month(month, 1) - timedelta(days=1)
+
+
+@dataclass(frozen=True)
+class MonthRange:
+    """A range of whole months, both days included; a definition may omit what is not at or below `path`."""
+
+    first: date
+    last: date
+    path: str = ""
+    memo: dict[str, Any] = field(default_factory=dict, compare=False)
+
+    @property
+    def start(self) -> datetime:
+        """Return the first moment of the range."""
+        return start_of_day(self.first)
+
+    @property
+    def end(self) -> datetime:
+        """Return the first moment after the range."""
+        return end_of_day(self.last)
+
+    def build_range_lookups(self, column: str) -> dict[str, datetime]:
+        """Return the queryset lookups for a datetime column that lies within the range."""
+        return {f"{column}__gte": self.start, f"{column}__lt": self.end}
+
+    def memoize(self, key: str, make: Callable[[], T]) -> T:
+        """Compute a value once per key, for all the definitions that share this range."""
+        if key not in self.memo:
+            self.memo[key] = make()
+        found: T = self.memo[key]
+        return found
+
+
+class Observation(NamedTuple):
+    """One item counted by an indicator, at the place of `path`.
+
+    `good` is 1 or 0, or the amount of which a median is taken; with None the item is not in the denominator.
+    `noted`: a worker wrote it down for somebody. `rushed`: it came in a burst. `number` is its thread;
+    `again`: that thread was reopened. A survey answer has the `weight` and `unseen` of
+    `engines.sample.share`, and the `groups` that the respondent named.
+    """
+
+    path: str
+    good: int | None
+    silent: bool = False
+    noted: bool = False
+    rushed: bool = False
+    number: str = ""
+    again: bool = False
+    weight: int = 0
+    unseen: int = 0
+    groups: tuple[str, ...] = ()
+
+
+class Aggregation(Enum):
+    """The way in which an indicator's months are combined."""
+
+    SUMMED = auto()  # what happened in a month; twelve are added up
+    STANDING = auto()  # how it stood at the end of a month
+    MEDIAN = auto()  # the same, of amounts
+    ASKED = auto()  # a survey, kept in the month in which it ended
+
+
+class IndicatorLink(NamedTuple):
+    """A link to the page where one acts on an indicator, for holders of a permission or for everybody."""
+
+    title: Text
+    name: str
+    verb: str = ""
+    query: str = ""  # may hold {path} and {code}
+
+
+@dataclass(frozen=True, kw_only=True)
+class IndicatorDefinition:
+    """The definition of one indicator: its wording and how it is counted.
+
+    Attributes
+    ----------
+    heading, lead
+        One of `DISTANCES` or `OUTCOMES`, and whether this is its first sentence.
+    caveat
+        It shows how the other figures of its heading, or of its survey, could be dressed up, and stands beside them.
+    sentence, of, silent, nobody, how
+        The figure in words, with `%(n)s`; how many of how many; who is silent, with `%(n)s`; what is said where there
+        is nothing to count; and how it is counted.
+    count
+        Its cases in a span. Where many are alike, a `Counter` of them is faster.
+    months
+        How far back a standing figure looks.
+    chance
+        Whether chance plays a part, so that it has an interval and can be compared.
+    recounted
+        False where the records do not keep how it stood, so that a later count differs without any correction.
+    rows
+        What may be listed behind it: `threads`, `buildings`, or nothing.
+    doors
+        The first that the visitor may open is offered.
+    about
+        Of a survey: its number and days, if one ended in the span.
+    starts_on
+        It holds for the months that begin on this day or later.
+    """
+
+    key: str
+    heading: str
+    title: Text
+    sentence: Text
+    of: Text
+    nobody: Text
+    how: Text
+    count: Callable[[MonthRange], Iterable[Observation]]
+    silent: Text = ""
+    lead: bool = False
+    caveat: bool = False
+    shape: Aggregation = Aggregation.STANDING
+    months: int = 1
+    chance: bool = False
+    recounted: bool = True
+    rows: str = ""
+    doors: tuple[IndicatorLink, ...] = ()
+    about: Callable[[MonthRange], tuple[str, date, date] | None] | None = None
+    version: int = 1
+    starts_on: date = date.min
+
+
+_versions: Registry[str, dict[int, IndicatorDefinition]] = Registry()
+
+
+def register(*definitions: IndicatorDefinition) -> None:
+    """Register indicator definitions, replacing any of the same key and version."""
+    for one in definitions:
+        _versions.add(one.key, {**_versions.get(one.key, {}), one.version: one})
+
+
+def list_indicators_in_force(month: date) -> list[IndicatorDefinition]:
+    """Return the version of each indicator that applies to a month, in order of registration."""
+    begun = ([one for one in versions.values() if one.starts_on <= month] for versions in _versions.values())
+    return [max(some, key=lambda one: one.version) for some in begun if some]
+
+
+def find_indicator_definition(key: str, version: int) -> IndicatorDefinition | None:
+    """Return one version of an indicator's definition, or None if this installation no longer has it."""
+    return _versions.get(key, {}).get(version)
+
+
+def list_caveat_indicators(one: IndicatorDefinition, month: date) -> list[IndicatorDefinition]:
+    """Return the indicators that must be shown beside the given one, as they reveal how it could be gamed."""
+
+    def subject(it: IndicatorDefinition) -> str:
+        return "survey" if it.shape is Aggregation.ASKED else it.heading
+
+    return [
+        it for it in list_indicators_in_force(month) if it.caveat and it.key != one.key and subject(it) == subject(one)
+    ]

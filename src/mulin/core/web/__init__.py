@@ -1,0 +1,1 @@
+"""Helpers for views: page access, refusals on forms, the staff menu, charts and offline pages."""

@@ -1,0 +1,123 @@
+"""Signposts: destination, direction, minutes at an older person's pace, and wheelchair access."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from typing import Final, NamedTuple
+
+from mulin.engines.identity.branding import Face, draw_logo_mark
+from mulin.engines.identity.drawing import Drawing
+from mulin.engines.identity.glyph_outlines import Type
+from mulin.engines.identity.outline import parse_svg_path
+from mulin.engines.identity.palette import PAPER
+from mulin.engines.identity.plates import draw_pictogram
+from mulin.engines.identity.symbols import build_arrow
+
+MAX_POINTERS: Final = 7  # lines that somebody takes in while walking
+WIDE, HEAD, ROW, FOOT = 700.0, 96.0, 118.0, 52.0
+STEP_FREE_LABEL: Final = ("step_free", "无台阶", "Step-free")
+STEPS_LABEL: Final = ("steps", "有台阶", "Steps")
+NO_DIRECTION: Final = 3.0  # metres: what is nearer has no direction
+
+
+class Pointer(NamedTuple):
+    """One destination on a signpost.
+
+    `turn` is clockwise from where the reader looks; `step_free` is True, False for steps on the way, None where nobody
+    knows.
+    """
+
+    turn: int
+    symbol: str
+    name: str
+    name_en: str
+    minutes: int
+    step_free: bool | None = None
+
+
+def bearing(metres: Sequence[tuple[float, float]], along: float = 25) -> int | None:
+    """Return a walk's initial bearing in degrees clockwise from north, or None if it barely moves.
+
+    Parameters
+    ----------
+    metres
+        The walk as (east, north).
+    along
+        How far one looks ahead: the bit to the kerb says nothing yet.
+
+    Examples
+    --------
+    >>> bearing([(0, 0), (0, 4), (60, 4)]), bearing([(5, 5), (5, 5)])
+    (79, None)
+
+    """
+    start, gone, at = metres[0], 0.0, metres[0]
+    for point in metres[1:]:
+        step = math.dist(at, point)
+        if step and gone + step >= along:
+            share = (along - gone) / step
+            at = (at[0] + (point[0] - at[0]) * share, at[1] + (point[1] - at[1]) * share)
+            break
+        gone, at = gone + step, point
+    east, north = at[0] - start[0], at[1] - start[1]
+    return None if math.hypot(east, north) < NO_DIRECTION else round(math.degrees(math.atan2(east, north))) % 360
+
+
+def turn(towards: int, heading: int) -> int:
+    """Return the arrow's angle for a bearing, to the nearest 45 degrees, for a reader facing `heading`.
+
+    >>> turn(90, 0), turn(0, 90), turn(350, 0), turn(180, 0), turn(100, 80)
+    (90, 270, 0, 180, 0)
+    """
+    return round(((towards - heading) % 360) / 45) * 45 % 360
+
+
+def in_order(pointers: Sequence[Pointer]) -> list[Pointer]:
+    """Sort a signpost's destinations: straight ahead first, then by size of turn, then the nearest first.
+
+    >>> [one.turn for one in in_order([Pointer(t, "", "", "", 1) for t in (180, 270, 90, 0, 45)])]
+    [0, 45, 90, 270, 180]
+    """
+    return sorted(pointers, key=lambda one: (min(one.turn, 360 - one.turn), one.turn, one.minutes, one.name))
+
+
+def post(face: Face, type_: Type, pointers: Sequence[Pointer], note: str = "") -> Drawing:
+    """Draw a signpost panel 700 mm wide, with names 44 mm high that older people can read from ten metres.
+
+    Parameters
+    ----------
+    face, type_
+        Whose, and set in what.
+    pointers
+        At most `MAX_POINTERS`, in the order they shall stand.
+    note
+        Below all: whose pace, and of which day.
+
+    """
+    colours = face.palette
+    shown = pointers[:MAX_POINTERS]
+    drawing = Drawing(WIDE, HEAD + ROW * len(shown) + FOOT, f"{face.name} 指路牌")
+    drawing.ground(colours.main)
+    draw_logo_mark(drawing, face, (30, 17), 62, "reversed")
+    drawing.words(face.name, (110, 59), 33, type_.serif, PAPER, most=320, spacing=0.04)
+    drawing.words(face.name_en, (WIDE - 30, 57), 15, type_.plain, colours.soft, most=214, anchor="end")
+    for row, one in enumerate(shown):
+        top = HEAD + row * ROW
+        middle = top + ROW / 2
+        drawing.stroke(parse_svg_path(f"M30 {top}L{WIDE - 30} {top}"), colours.gold, 0.8)
+        drawing.fill(build_arrow(one.turn).scaled(1.62).moved(68, middle), colours.gold)
+        draw_pictogram(drawing, one.symbol, (152, middle), 58, (PAPER, colours.main))
+        drawing.words(one.name, (204, top + 60), 44, type_.bold, PAPER, most=318)
+        drawing.words(one.name_en, (205, top + 91), 18, type_.plain, colours.soft, most=296)
+        drawing.words("分钟", (WIDE - 30, top + 45), 19, type_.bold, PAPER, anchor="end")
+        drawing.words("min", (WIDE - 68, top + 62), 15, type_.plain, colours.soft)
+        drawing.words(str(one.minutes), (WIDE - 76, top + 62), 60, type_.bold, PAPER, anchor="end")
+        if one.step_free is not None:
+            sign, said, english = STEP_FREE_LABEL if one.step_free else STEPS_LABEL
+            wide = drawing.words(english, (WIDE - 30, top + 94), 15, type_.plain, colours.soft, anchor="end")
+            wide += drawing.words(said, (WIDE - 38 - wide, top + 94.6), 19, type_.bold, colours.gold, anchor="end")
+            draw_pictogram(drawing, sign, (WIDE - 57 - wide, top + 87.4), 25, (colours.gold, colours.main))
+    drawing.stroke(parse_svg_path(f"M30 {drawing.high - FOOT}L{WIDE - 30} {drawing.high - FOOT}"), colours.gold, 0.8)
+    drawing.words(note, (30, drawing.high - 19), 15, type_.plain, colours.soft, most=WIDE - 60)
+    return drawing

@@ -1,0 +1,53 @@
+"""The run-off ballot for the seats that a vote left open."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from mulin.engines.tally.ballot import Ballot, Post
+from mulin.engines.tally.rules import Rules
+from mulin.engines.tally.seat_allocation import Outcome, Reason, Result
+
+RUN_OFF_REASONS = frozenset({Reason.TOO_FEW_VOTES, Reason.OUTVOTED, Reason.SEAT_KEPT})
+
+
+def _select_top_candidates(rest: list[Outcome], seats: int, spare: int) -> set[str]:
+    """Return the `seats + spare` best-placed candidates, and everybody tied with the last of them."""
+    if seats <= 0 or not rest:
+        return set()
+    least = rest[: seats + spare][-1].votes
+    return {one.name for one in rest if one.votes >= least}
+
+
+def second_vote(ballot: Ballot, rules: Rules, result: Result, *, women: Collection[str] = ()) -> Ballot | None:
+    """Return the run-off ballot for the seats still open, or None if all are filled.
+
+    After a tie only the tied stand; for other open seats the best of the rest; for a seat kept for a woman the best
+    women. A void vote is repeated as it was. Posts that are filled stay on the ballot with no seats and no names, so
+    that rank, relatives and the woman's seat still hold. Too few names may be left: compare with `fewest_standing`.
+
+    Examples
+    --------
+    >>> from mulin.engines.tally import Reading, Turnout, count, decide
+    >>> ballot = Ballot((Post("member", 2, ("A", "B", "C", "D")),))
+    >>> sums = count(ballot, Rules(), map(Reading, ["oo--", "oo--", "o-o-", "o---"]))
+    >>> second_vote(ballot, Rules(), decide(ballot, Rules(), sums, Turnout(4, 4, 4, 4))).posts
+    (Post(key='member', seats=1, names=('B', 'C'), held=('A',)),)
+    """
+    if result.faults:
+        return ballot
+    if result.complete:
+        return None
+    lowest = [post.key for post in ballot.posts if post.seats][-1]
+    posts = []
+    for post in ballot.posts:
+        seats, tied_seats = result.open_seats[post.key], result.tied_seats[post.key]
+        outcomes = [one for one in result.outcomes if one.post == post.key]
+        names = {one.name for one in outcomes if one.tied}
+        rest = [one for one in outcomes if one.reason in RUN_OFF_REASONS and (one.votes or one.name in post.names)]
+        kept = result.kept_for_women if post.key == lowest and not any(name in women for name in names) else 0
+        names |= _select_top_candidates([one for one in rest if one.name in women], kept, rules.spare)
+        names |= _select_top_candidates(rest, seats - tied_seats - kept, rules.spare)
+        order = (*post.names, *sorted(names - set(post.names)))
+        posts.append(Post(post.key, seats, tuple(name for name in order if name in names), result.seated[post.key]))
+    return Ballot(tuple(posts), ballot.struck, ballot.vote + 1)

@@ -1,0 +1,370 @@
+"""Rendering a laid-out issue: every line, rule and photo gets a position in points, and typst draws it there."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Sequence
+from itertools import product
+from typing import Any, Final, cast
+
+import typst
+
+from mulin.engines.typeset.dates import format_chinese_date, format_chinese_weekday
+from mulin.engines.typeset.fonts import FontBook
+from mulin.engines.typeset.glyphs import TextSanitizer
+from mulin.engines.typeset.newspaper.cells import CAPTION
+from mulin.engines.typeset.newspaper.copyfit import DEFAULT_WIDTHS, EM, OPENING, CharWidths, LineBlock
+from mulin.engines.typeset.newspaper.frames import MASTHEAD_ROWS
+from mulin.engines.typeset.newspaper.grid import COLUMNS, Grid
+from mulin.engines.typeset.newspaper.headlines import DECK, LEADING, SMALL, HeadlineBreakCosts, break_headline
+from mulin.engines.typeset.newspaper.layout import Box, Frame, Layout
+from mulin.engines.typeset.newspaper.measuring import ANY_LENGTH
+from mulin.engines.typeset.newspaper.story import Filler, Newspaper
+from mulin.engines.typeset.newspaper.table import LINE, PADDING, TABLE_FONT_SIZE, Table, WrappedTable
+from mulin.engines.typeset.qr import draw_qr_code
+from mulin.engines.typeset.rendering import PDF_STANDARD, TEMPLATES, Sheet
+
+PageElement = dict[str, Any]
+"""One thing on a page: its kind, its place in points from the top left corner, and what it shows."""
+
+SOFT: Final = "#4f5d59"
+QR_SIDE: Final = 68  # points, 24 mm
+MARK_SIDE: Final = 72
+HAIRLINE_COLOUR: Final = "#b9b2a6"
+HAIRLINE: Final = 0.75  # points; a thinner one is lost on a screen
+INK: Final = "#1d2a27"
+TONES: Final = {"good": "#1f6b45", "late": "#a3201d", "": INK}
+
+
+def render_issue_pdf(paper: Newspaper, layout: Layout, *, book: FontBook | None = None) -> Sheet:
+    """Render a laid-out newspaper issue as a tagged PDF/UA-1 file.
+
+    Parameters
+    ----------
+    paper
+        What stands at the head of the pages.
+    layout
+        From `fit`.
+    book
+        The faces it was fitted with.
+
+    """
+    book = book or FontBook.of_machine()
+    compiler, missing = _build_typst_compiler(paper, layout, book)
+    pdf = cast("bytes", compiler.compile(format="pdf", pdf_standards=PDF_STANDARD))
+    return Sheet(pdf=pdf, pages=len(layout.pages), missing=missing)
+
+
+def render_issue_pngs(paper: Newspaper, layout: Layout, *, ppi: int = 90, book: FontBook | None = None) -> list[bytes]:
+    """Render a laid-out newspaper issue as one PNG per page, for the editor's preview."""
+    compiler, _ = _build_typst_compiler(paper, layout, book or FontBook.of_machine())
+    drawn = cast("bytes | list[bytes]", compiler.compile(format="png", ppi=ppi))
+    return [drawn] if isinstance(drawn, bytes) else drawn
+
+
+def measure_last_line_positions(
+    paper: Newspaper, layout: Layout, *, book: FontBook | None = None
+) -> list[tuple[float, float]]:
+    """Return the planned and the actual position of each text block's last line, in points from the top."""
+    compiler, _ = _build_typst_compiler(paper, layout, book or FontBook.of_machine(), watched="yes")
+    return [tuple(pair) for pair in json.loads(compiler.query("<foot>", field="value"))]
+
+
+def build_page_elements(paper: Newspaper, layout: Layout, ink: TextSanitizer) -> list[list[PageElement]]:
+    """Return the drawing elements of each page of an issue, in reading order."""
+    waiting = list(layout.fillers)
+    pages = []
+    for number, frames in enumerate(layout.pages):
+        marks = [*(_draw_page_header(paper, layout, number, ink) if number else _draw_masthead(paper, layout, ink))]
+        marks += [mark for frame in frames for mark in _draw_story(layout.grid, frame, paper.colour)]
+        marks += _draw_story_separators(layout.grid, frames)
+        for box in [*(frame.filler for frame in frames), layout.strips[number]]:
+            if box:
+                marks += _draw_filler_panel(layout.grid, box, waiting, paper.colour)
+        grid = layout.grid
+        if paper.imprint and not number:
+            words = [ink.make_printable(paper.imprint)]
+            marks.append(
+                _build_text_element(
+                    grid.x(0), grid.y(grid.rows) + 2, grid.span(COLUMNS), words, 7.5 / grid.times, align="center"
+                )
+            )
+        elif paper.proof and number == len(layout.pages) - 1:
+            words = [ink.make_printable(paper.proof)]
+            marks.append(
+                _build_text_element(
+                    grid.x(0), grid.y(grid.rows) + 5, grid.span(COLUMNS), words, 8, align="center", colour=SOFT
+                )
+            )
+        pages.append(marks)
+    return pages
+
+
+def _build_typst_compiler(
+    paper: Newspaper, layout: Layout, book: FontBook, watched: str = ""
+) -> tuple[typst.Compiler, tuple[str, ...]]:
+    ink = TextSanitizer(book, ANY_LENGTH)
+    grid = layout.grid
+    content = {
+        "fonts": book.chains,
+        "title": ink.make_printable(f"{paper.name} 第{paper.issue}期" if paper.numbered else paper.name),
+        "pieces": [],
+        "grid": {name: getattr(grid, name) for name in ("width", "height", "size", "pitch", "times")},
+        "pages": build_page_elements(paper, layout, ink),
+    }
+    compiler = typst.Compiler(
+        str(TEMPLATES / "newspaper.typ"),
+        root=str(TEMPLATES),
+        font_paths=book.handle,
+        sys_inputs={"content": json.dumps(content, ensure_ascii=False), "watched": watched},
+        package_path=str(TEMPLATES),  # holds no package, and nothing is fetched
+        package_cache_path=str(TEMPLATES),
+    )
+    return compiler, tuple(dict.fromkeys([*layout.missing, *ink.missing]))
+
+
+def _build_text_element(
+    x: float, y: float, width: float, texts: Sequence[str], size: float, **more: Any
+) -> PageElement:
+    plain = {"face": "sans", "bold": False, "align": "left", "colour": INK, "level": 0, "leading": 0.3}
+    return {"kind": "text", "x": x, "y": y, "w": width, "lines": list(texts), "size": size} | plain | more
+
+
+def _build_rule_element(x: float, y: float, width: float, height: float, colour: str) -> PageElement:
+    return {"kind": "rule", "x": x, "y": y, "w": width, "h": height, "colour": colour}
+
+
+def _draw_masthead(paper: Newspaper, layout: Layout, ink: TextSanitizer) -> Iterator[PageElement]:
+    grid = layout.grid
+    left, top, width = grid.x(0), grid.y(0), grid.span(COLUMNS)
+    name = ink.make_printable(paper.name)
+    inset = MARK_SIDE + 12 if paper.mark else 0
+    size = min(84, int((grid.span(3) - inset) / max(4, len(name))))
+    row = grid.pitch
+    if paper.licence:
+        yield _build_text_element(
+            left, top - 11, width, [ink.make_printable(paper.licence)], 10 / grid.times, bold=True
+        )
+    if paper.mark:
+        square = {"x": left, "y": top + (6.2 * row - MARK_SIDE) / 2, "w": MARK_SIDE, "h": MARK_SIDE}
+        yield {"kind": "photo", "svg": paper.mark, "alt": "社区标识"} | square
+    yield _build_text_element(
+        left + inset,
+        top + (6.2 * row - size) / 2,
+        grid.span(3) - inset,
+        [name],
+        size,
+        face="serif",
+        bold=True,
+        colour=paper.colour,
+        level=1,
+    )
+    side = grid.x(3) + grid.gutter
+    beside = grid.span(2) - grid.gutter
+    yield _build_rule_element(side - grid.gutter, top + 4, 0.6, 5.4 * row, HAIRLINE_COLOUR)
+    room = beside - (QR_SIDE + 8 if paper.link else 0)
+    day = f"{format_chinese_date(paper.day)}　{format_chinese_weekday(paper.day)}"
+    yield _build_text_element(side, top + 0.35 * row, room, [day], min(13, room / 14), bold=True)
+    counted = f"第 {paper.issue} 期　本期" if paper.numbered else "共"
+    line = "政务服务热线" if paper.phone == "12345" else "电话"  # stands in while the publisher has no telephone
+    facts = [f"{counted} {len(layout.pages)} 版", ink.make_printable(paper.publisher), f"{line} {paper.phone}"]
+    longest = max(sum(DEFAULT_WIDTHS[char] for char in fact) for fact in facts)
+    small = min(10.5, room * EM / longest)
+    yield _build_text_element(side, top + 1.6 * row, room, facts, small, colour=SOFT, leading=0.5 * 10.5 / small)
+    if paper.motto:
+        yield _build_text_element(
+            side, top + 5.2 * row, beside, [ink.make_printable(paper.motto)], 10.5, face="serif", colour=paper.colour
+        )
+    if paper.link:
+        code = draw_qr_code(paper.link)
+        place = {"x": left + width - QR_SIDE, "y": top + 4, "w": QR_SIDE, "h": QR_SIDE}
+        yield {"kind": "photo", "svg": code.svg, "alt": "二维码：" + paper.link} | place
+    yield _build_rule_element(left, top + 6.6 * row, width, 3, paper.colour)
+    yield _build_rule_element(left, top + 6.6 * row + 5, width, 0.6, paper.colour)
+    heads = [[frame for frame in frames if not frame.part] for frames in layout.pages]
+    leads = [(number, max(page, key=lambda frame: frame.story.priority)) for number, page in enumerate(heads) if page]
+    leads = leads[1:4] if heads[0] else leads[:3]
+    if leads:
+        each = (width - (len(leads) - 1) * grid.gutter) / len(leads)
+        for order, (number, frame) in enumerate(leads):
+            x = left + order * (each + grid.gutter)
+            title = frame.story.title.replace("\n", "")
+            room = int(each / 10.5) - 3
+            title = title if len(title) <= room else title[: room - 1] + "…"
+            yield _build_text_element(x, top + 7.6 * row, 30, [f"{number + 1}版"], 10.5, bold=True, colour=paper.colour)
+            yield _build_text_element(x + 28, top + 7.6 * row, each - 28, [title], 10.5)
+        yield _build_rule_element(left, top + (MASTHEAD_ROWS - 1.1) * row, width, 0.6, HAIRLINE_COLOUR)
+
+
+def _draw_page_header(paper: Newspaper, layout: Layout, number: int, ink: TextSanitizer) -> Iterator[PageElement]:
+    grid = layout.grid
+    left, top, width = grid.x(0), grid.y(0) - 4, grid.span(COLUMNS)
+    sections = [frame.story.section for frame in layout.pages[number] if frame.story.section]
+    most = max(dict.fromkeys(sections), key=sections.count, default="")
+    yield _build_text_element(left, top, width / 3, [f"{number + 1} 版　{most}"], 14, bold=True, colour=paper.colour)
+    yield _build_text_element(
+        left + width / 3,
+        top + 2,
+        width / 3,
+        [ink.make_printable(paper.name)],
+        11,
+        face="serif",
+        bold=True,
+        align="center",
+    )
+    yield _build_text_element(
+        left + 2 * width / 3, top + 3, width / 3, [format_chinese_date(paper.day)], 10, align="right", colour=SOFT
+    )
+    yield _build_rule_element(left, top + 20, width, 1.5, paper.colour)
+
+
+def _draw_story(grid: Grid, frame: Frame, colour: str) -> Iterator[PageElement]:
+    head, box = frame.head, frame.box
+    x, width = grid.x(box.column), grid.span(box.columns)
+    y = grid.y(box.row) + max(2.0, ((head.rows + frame.air) * grid.pitch - head.height - 5) * 0.55)
+    align = "center" if box.columns >= 3 else "left"
+    yield _build_text_element(
+        x,
+        y,
+        width,
+        head.lines,
+        head.size,
+        bold=True,
+        align=align,
+        level=2,
+        leading=LEADING - 1,
+        face="serif" if box.columns >= 3 else "sans",
+    )
+    y += len(head.lines) * head.size * LEADING
+    if head.deck:
+        yield _build_text_element(x, y + 2, width, head.deck, DECK, align=align, colour=colour, leading=0.4)
+        y += len(head.deck) * DECK * 1.4
+    if head.byline:
+        yield _build_text_element(x, y + 2, width, head.byline, SMALL, align=align, colour=SOFT, leading=0.5)
+    if frame.photo:
+        yield from _draw_photo(grid, frame, frame.photo)
+    if frame.photo and frame.table:
+        yield from _draw_table(grid, frame.photo, frame.table, frame.story.table, colour)
+    for column, row, run in frame.text:
+        if run.kind == "code":
+            yield from _draw_story_qr_code(grid, column, row, run, frame.story.link)
+            continue
+        place = {"x": grid.x(column), "y": grid.y(row), "w": grid.span(1), "lines": run.lines}
+        indent = (1.5 if run.lines[0][:1] in OPENING else 2) if run.opens and run.kind == "text" else 0
+        yield {"kind": run.kind, "indent": indent, "closes": run.closes, "colour": colour} | place
+
+
+def _draw_photo(grid: Grid, frame: Frame, box: Box) -> Iterator[PageElement]:
+    photo = frame.story.photo
+    if photo is None:
+        return
+    x, y, width = grid.x(box.column), grid.y(box.row), grid.span(box.columns)
+    height = box.rows * grid.pitch - len(frame.caption) * CAPTION - 9
+    yield {
+        "kind": "photo",
+        "x": x,
+        "y": y,
+        "w": width,
+        "h": height,
+        "svg": photo.crop_to_svg(width * grid.times, height * grid.times),
+        "alt": photo.alt,
+    }
+    yield _build_text_element(x, y + height + 4, width, frame.caption, SMALL, colour=SOFT, leading=0.35)
+
+
+def _draw_table(grid: Grid, box: Box, table: WrappedTable, told: Table | None, colour: str) -> Iterator[PageElement]:
+    """Draw a story's table with hairlines between the rows, which share any spare height."""
+    x, y, width = grid.x(box.column), grid.y(box.row) + 2, grid.span(box.columns)
+    air = (box.rows * grid.pitch - PADDING - sum(table.heights)) / len(table.rows)
+    tones = ["", *((told and told.tones) or [""] * len(table.rows))]
+    yield _build_rule_element(x, y - 2, width, 1.2, colour)
+    for order, (cells, height) in enumerate(zip(table.rows, table.heights, strict=True)):
+        for number, (lines, (left, wide)) in enumerate(zip(cells, table.edges, strict=True)):
+            last = number == len(cells) - 1
+            shown = TONES[tones[order]] if last and order else SOFT if not order else INK
+            bold = not order or (last and bool(tones[order]))
+            align = told.columns[number].align if told else "left"
+            top = y + (PADDING + air) / 2
+            yield _build_text_element(
+                x + left,
+                top,
+                wide,
+                lines,
+                TABLE_FONT_SIZE,
+                leading=LINE / TABLE_FONT_SIZE - 1,
+                colour=shown,
+                bold=bold,
+                align=align,
+            )
+        y += height + air
+        yield _build_rule_element(x, y, width, HAIRLINE, HAIRLINE_COLOUR if order else colour)
+
+
+def _draw_story_qr_code(grid: Grid, column: int, row: int, run: LineBlock, link: str) -> Iterator[PageElement]:
+    """Draw a small QR code at the end of a story, with its register number beside it."""
+    x, y, side = grid.x(column), grid.y(row) + 8, len(run.lines) * grid.pitch - 14
+    place = {"x": x, "y": y, "w": side, "h": side}
+    yield {"kind": "photo", "svg": draw_qr_code(link).svg, "alt": "二维码：" + link} | place
+    room = grid.span(1) - side - 8
+    words = [part for line in run.lines if line for part in _wrap_register_number(line, room)]
+    yield _build_text_element(
+        x + side + 8, y + side / 2 - 5.5 * len(words), room, words, SMALL, colour=SOFT, leading=0.5
+    )
+
+
+def _wrap_register_number(number: str, room: float) -> list[str]:
+    """Split a register number after its year if it does not fit on one line."""
+    if sum(DEFAULT_WIDTHS[char] for char in number) * SMALL <= room * EM or number.count("-") < 2:
+        return [number]
+    place, year, rest = number.split("-", 2)
+    return [f"{place}-{year}-", rest]
+
+
+def _draw_story_separators(grid: Grid, frames: Sequence[Frame]) -> Iterator[PageElement]:
+    """Draw hairlines above each story below the top of the page, and left of each that has a neighbour."""
+    top = min((frame.box.row for frame in frames), default=0)
+    for frame in frames:
+        box = frame.box
+        if box.row > top:
+            yield _build_rule_element(
+                grid.x(box.column),
+                grid.y(box.row) - 0.62 * grid.pitch,
+                grid.span(box.columns),
+                HAIRLINE,
+                HAIRLINE_COLOUR,
+            )
+        if box.column:
+            x = grid.x(box.column) - grid.gutter / 2
+            yield _build_rule_element(
+                x, grid.y(box.row) + 2, HAIRLINE, (box.rows - 1) * grid.pitch - 6, HAIRLINE_COLOUR
+            )
+
+
+def _fit_filler_text(grid: Grid, box: Box, text: str) -> tuple[int, tuple[str, ...]] | None:
+    """Return the largest font size at which a filler text fits its panel, with its lines; None if none does."""
+    for size, most in product((12, 11, 10, 9, 8), range(1, 7)):
+        room = int((grid.span(box.columns) - 20) * EM / size) - EM  # typst sets figures apart from the text
+        way = break_headline(text, room, most, HeadlineBreakCosts(()), CharWidths())
+        if way and 19 + most * size * 1.5 <= _compute_panel_height(grid, box) - 8:
+            return size, way[1]
+    return None
+
+
+def _compute_panel_height(grid: Grid, box: Box) -> float:
+    return (box.rows - 0.6) * grid.pitch - 5
+
+
+def _draw_filler_panel(grid: Grid, box: Box, waiting: list[Filler], colour: str) -> Iterator[PageElement]:
+    """Draw a panel with the next filler text that fits, and move that text to the end of the queue."""
+    found = next(((one, small) for one in waiting if (small := _fit_filler_text(grid, box, one.text))), None)
+    if found is None:
+        return
+    filler, (size, broken) = found
+    waiting.remove(filler)
+    waiting.append(filler)
+    x, width = grid.x(box.column), grid.span(box.columns)
+    y, height = grid.y(box.row) + 0.6 * grid.pitch, _compute_panel_height(grid, box)
+    yield {"kind": "panel", "x": x, "y": y, "w": width, "h": height, "colour": colour}
+    top = y + max(4, (height - 19 - len(broken) * size * 1.5) / 2)
+    yield _build_text_element(x + 10, top, width - 20, [filler.title], 12, bold=True, colour=colour, align="center")
+    yield _build_text_element(x + 10, top + 19, width - 20, broken, size, align="center", leading=0.5)

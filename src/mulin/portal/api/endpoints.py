@@ -1,0 +1,238 @@
+"""The `api_endpoint` decorator, whose declaration both parses parameters and feeds the OpenAPI document."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import re
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from datetime import datetime
+from functools import wraps
+from typing import Any, NamedTuple
+
+from django.conf import settings
+from django.core.cache import cache
+from django.http import Http404, HttpRequest, HttpResponse, JsonResponse
+from django.utils import timezone, translation
+from django.utils.cache import get_conditional_response
+from django.utils.functional import Promise
+from django.utils.http import http_date, quote_etag
+from django.utils.translation import gettext as _
+
+from mulin.core.access.actions.api_keys import record_api_key_use
+from mulin.core.access.queries import find_api_key_by_token
+from mulin.core.access.rate_limits import get_client_ip
+from mulin.core.registry import Registry
+from mulin.core.web.pages import declare_page_access
+
+REQUESTS_PER_MINUTE = 300  # questions of one address to one server process
+_WHOLE = re.compile(r"0|[1-9][0-9]{0,14}")
+_BEARER = re.compile(r"(?i:bearer) +([!-~]{1,200})")
+Schema = Mapping[str, Any]
+Text = str | Promise
+
+
+class BadQuestion(ValueError):  # noqa: N818 - named by what it is
+    """An invalid API parameter; the message says which and why."""
+
+
+@dataclass(frozen=True)
+class Parameter:
+    """A parameter in the query or in the path, with its JSON schema: a function where the choices are data."""
+
+    name: str
+    about: str
+    shape: Schema | Callable[[], Schema]
+    where: str = "query"
+
+    @property
+    def schema(self) -> Schema:
+        """Return the parameter's current JSON schema."""
+        return self.shape() if callable(self.shape) else self.shape
+
+
+class ApiResult(NamedTuple):
+    """An endpoint's JSON value and, for a single resource, the time of its last change."""
+
+    value: Any
+    changed: datetime | None = None
+
+
+EndpointHandler = Callable[[Mapping[str, Any], datetime], ApiResult]
+
+
+@dataclass(frozen=True)
+class Endpoint:
+    """The declaration of one API endpoint: path, parameters, response schema and handler.
+
+    With a `scope` it answers only to a key of that scope. With a `body` it takes a POST of such JSON instead of a GET.
+    """
+
+    path: str
+    name: str
+    summary: Text
+    parameters: tuple[Parameter, ...]
+    schema: Schema
+    work: EndpointHandler
+    scope: str = ""
+    body: Schema | None = None
+
+
+_endpoints: Registry[str, Endpoint] = Registry()
+LANG = Parameter("lang", "Language of the texts.", {"enum": [code for code, _name in settings.LANGUAGES]})
+
+
+def parse_api_parameter(parameter: Parameter, text: str) -> Any:
+    """Validate a parameter's text against its schema and return its value.
+
+    Raises
+    ------
+    BadQuestion
+        It does not fit its schema.
+    """
+    schema = parameter.schema
+    if schema.get("type") == "integer":
+        if not _WHOLE.fullmatch(text) or not schema.get("minimum", 0) <= int(text) <= schema["maximum"]:
+            raise BadQuestion(
+                _("%(name)s 要是 %(least)s 到 %(most)s 的整数。")
+                % {"name": parameter.name, "least": schema.get("minimum", 0), "most": schema["maximum"]}
+            )
+        return int(text)
+    if "enum" in schema and text not in schema["enum"]:
+        raise BadQuestion(
+            _("%(name)s 只能是：%(values)s") % {"name": parameter.name, "values": "、".join(schema["enum"])}
+        )
+    if len(text) > schema.get("maxLength", 200) or not re.search(schema.get("pattern", ""), text):
+        raise BadQuestion(_("%(name)s 写得不对。") % {"name": parameter.name})
+    return text
+
+
+def _parse_request_parameters(endpoint: Endpoint, request: HttpRequest, path: Mapping[str, str]) -> dict[str, Any]:
+    found: dict[str, Any] = {}
+    for parameter in endpoint.parameters:
+        if parameter.where == "path":
+            found[parameter.name] = path[parameter.name]
+            continue
+        values = request.GET.getlist(parameter.name)
+        if len(values) > 1:
+            raise BadQuestion(_("%(name)s 只能写一次。") % {"name": parameter.name})
+        if values:
+            found[parameter.name] = parse_api_parameter(parameter, values[0])
+        elif "default" in parameter.schema:
+            found[parameter.name] = parameter.schema["default"]
+    if endpoint.body is not None:
+        try:
+            found["body"] = json.loads(request.body)
+        except (ValueError, RecursionError) as error:
+            raise BadQuestion(_("%(name)s 写得不对。") % {"name": "JSON"}) from error
+    return found
+
+
+def build_error_response(status: int, sentence: str) -> JsonResponse:
+    """Return a JSON error response with a status code and a message."""
+    return JsonResponse({"error": sentence}, status=status, json_dumps_params={"ensure_ascii": False})
+
+
+def is_over_rate_limit(request: HttpRequest, now: datetime) -> bool:
+    """Count a request and return whether its IP address exceeded this minute's limit in this process."""
+    key = f"mulin.api.{get_client_ip(request)}.{int(now.timestamp()) // 60}"
+    cache.add(key, 0, 60)
+    try:
+        return cache.incr(key) > REQUESTS_PER_MINUTE
+    except ValueError:  # the minute ended between the two lines
+        return False
+
+
+def add_cors_headers(response: HttpResponse) -> HttpResponse:
+    """Allow any origin to read an API response, which is public and independent of cookies."""
+    response["Access-Control-Allow-Origin"] = "*"
+    response["Access-Control-Expose-Headers"] = "ETag, Last-Modified, Retry-After"
+    response.headers.setdefault("Cache-Control", "no-cache")  # may be kept, and is asked about each time
+    return response
+
+
+def check_api_rate_limit(request: HttpRequest, now: datetime) -> HttpResponse | None:
+    """Return a 429 response if the caller is over the rate limit, else None."""
+    if not is_over_rate_limit(request, now):
+        return None
+    response = build_error_response(429, _("问得太快了，请过一分钟再来。"))
+    response["Retry-After"] = "60"
+    return add_cors_headers(response)
+
+
+def list_endpoints() -> list[Endpoint]:
+    """Return the API endpoints in the order of their declaration."""
+    return list(_endpoints.values())
+
+
+def api_endpoint(
+    path: str,
+    *,
+    name: str,
+    summary: Text,
+    schema: Schema,
+    parameters: tuple[Parameter, ...] = (),
+    scope: str = "",
+    body: Schema | None = None,
+) -> Callable[[EndpointHandler], Callable[..., HttpResponse]]:
+    """Return a decorator that declares an API endpoint and turns its handler into a view."""
+
+    def wrap(work: EndpointHandler) -> Callable[..., HttpResponse]:
+        declared = Endpoint(path, name, summary, (*parameters, LANG), schema, work, scope, body)
+        _endpoints.add(name, declared)
+
+        @wraps(work)
+        def view(request: HttpRequest, **given: str) -> HttpResponse:
+            now = timezone.now()
+            language = request.GET.get("lang", settings.LANGUAGE_CODE)
+            with translation.override(language if language in LANG.schema["enum"] else settings.LANGUAGE_CODE):
+                if scope:
+                    return check_api_rate_limit(request, now) or _serve_authenticated_endpoint(
+                        declared, request, given, now
+                    )
+                return check_api_rate_limit(request, now) or add_cors_headers(
+                    _serve_json_endpoint(declared, request, given, now)
+                )
+
+        return declare_page_access(everybody=True, program=True, get=body is None, post=body is not None)(view)
+
+    return wrap
+
+
+def _serve_authenticated_endpoint(
+    declared: Endpoint, request: HttpRequest, path: Mapping[str, str], now: datetime
+) -> HttpResponse:
+    """Serve an endpoint that needs an API key; no cache and no other origin gets the response.
+
+    The key comes in a header, never in the URL, which is logged.
+    """
+    sent = _BEARER.fullmatch(request.headers.get("Authorization", ""))
+    key = find_api_key_by_token(sent[1]) if sent else None
+    if key is None or key.scope != declared.scope:
+        response: HttpResponse = build_error_response(401, _("密钥不对，或者已经作废。"))
+        response["WWW-Authenticate"] = "Bearer"
+    else:
+        record_api_key_use(key, address=get_client_ip(request), now=now)
+        response = _serve_json_endpoint(declared, request, path, now)
+    response["Cache-Control"] = "private, no-store"
+    return response
+
+
+def _serve_json_endpoint(
+    declared: Endpoint, request: HttpRequest, path: Mapping[str, str], now: datetime
+) -> HttpResponse:
+    try:
+        answer = declared.work(_parse_request_parameters(declared, request, path), now)
+    except BadQuestion as bad:
+        return build_error_response(400, str(bad))
+    except Http404:
+        return build_error_response(404, _("没有这一件。"))
+    body = json.dumps(answer.value, ensure_ascii=False).encode("utf-8", "replace")
+    etag = quote_etag(hashlib.sha256(body).hexdigest()[:32])
+    changed = int(answer.changed.timestamp()) if answer.changed else None
+    response = HttpResponse(body, content_type="application/json")
+    response["ETag"] = etag
+    if changed is not None:
+        response["Last-Modified"] = http_date(changed)
+    return get_conditional_response(request, etag=etag, last_modified=changed, response=response) or response

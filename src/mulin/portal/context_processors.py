@@ -1,0 +1,215 @@
+"""The context processor for every page's layout: place, duty telephone, tabs and text size."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, field
+from functools import lru_cache
+from typing import Any
+
+from django.conf import settings
+from django.core.cache import cache as shared
+from django.http import HttpRequest
+from django.template.loader import render_to_string
+from django.utils import timezone
+from django.utils.functional import Promise, SimpleLazyObject
+from django.utils.safestring import SafeString
+from django.utils.translation import get_language, pgettext_lazy
+from django.utils.translation import gettext_lazy as _
+
+from mulin.core.access import sessions
+from mulin.core.gate import ANONYMOUS, Viewer
+from mulin.core.i18n.language import is_english_active
+from mulin.core.notifications.official_account import find_official_account
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.queries import COMMUNITIES, DUTY_KEY, HOTLINE, choose_duty_phone
+from mulin.core.practices.registry import find_owning_feature
+from mulin.core.practices.state import get_feature_switches
+from mulin.portal.icp_numbers import list_site_filing_numbers
+from mulin.portal.navigation import MenuSection, build_staff_menu, reverse_or_empty
+from mulin.portal.preferences import get_text_size
+
+LAST_DUTY_KEY = "mulin.last-duty"  # never expires: an outage may last longer than a minute
+DUTY_SECONDS = 60
+NAV_CACHE_SIZE = 1024  # how many different bars of links are kept
+
+Text = str | Promise
+
+
+@dataclass(frozen=True)
+class SiteContact:
+    """The sub-district's name and duty telephone; `own_phones` pairs community codes with their telephones."""
+
+    name: str = ""
+    name_en: str = ""
+    phone: str = HOTLINE
+    own_phones: tuple[tuple[str, str], ...] = ()
+
+    def title(self) -> str:
+        """Return the place's name in the active language."""
+        english = is_english_active()
+        return (self.name_en if english else "") or self.name
+
+
+@dataclass(frozen=True)
+class NavLink:
+    """A navigation link, with an icon and a shorter title for narrow bars."""
+
+    href: str
+    title: Text = field(compare=False)
+    icon: str = ""
+    short: Text = field(default="", compare=False)
+    here: bool = False
+
+
+@dataclass(frozen=True)
+class _NavEntry:
+    """A navigation entry of the residents' layout, shown only if its page exists."""
+
+    name: str
+    title: Text
+    icon: str = ""
+    short: Text = ""
+
+
+TABS = (
+    _NavEntry("home", _("首页"), "house"),
+    _NavEntry("voice:say", pgettext_lazy("tab", "说说心里话"), "message-circle-heart", _("说说")),
+    _NavEntry("voice:matters", _("大家的事"), "list-checks", pgettext_lazy("bar", "大家的事")),
+)
+SEARCH = _NavEntry("search", _("找一找"))
+# Drawn bars are kept by their links without the titles, so these two must differ in something else.
+SIGN_IN_ENTRY, MY_ACCOUNT_ENTRY = (
+    _NavEntry("access:door", _("登录")),
+    _NavEntry("access:door", _("我的登录"), "user-round"),
+)
+FOOTER = (
+    _NavEntry("paper", _("打印纸质表格")),
+    _NavEntry("privacy", _("隐私说明")),
+    _NavEntry("culture:activities", _("活动和课程")),
+    _NavEntry("press:issues", _("社区报")),
+    _NavEntry("reports:briefs", _("建议和答复")),
+    _NavEntry("election:elections", _("选举")),
+    _NavEntry("culture:associations", _("社团")),
+    _NavEntry("culture:lessons", _("空中课堂")),
+    _NavEntry("collective:overview", _("集体资产")),
+    _NavEntry("press:methods", _("工作法")),
+    _NavEntry("distances", _("我们离得有多近")),
+    _NavEntry("register", _("公开台账")),
+)
+
+
+def get_site_contact() -> SiteContact:
+    """Return the sub-district's name and telephone, cached for a minute."""
+    known: SiteContact | None = shared.get(DUTY_KEY)
+    if known is not None:
+        return known
+    rows = Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES)).order_by("pk")
+    places = list(rows.only("kind", "code", "name", "name_en", "phone"))
+    street = next((one for one in places if one.kind == Kind.STREET), None)
+    if street is None:
+        return SiteContact()
+    own = tuple((one.code, one.phone) for one in places if one.phone and one.kind != Kind.STREET)
+    found = SiteContact(street.name, street.name_en, choose_duty_phone(street), own)
+    shared.set(DUTY_KEY, found, DUTY_SECONDS)
+    shared.set(LAST_DUTY_KEY, found, None)
+    return found
+
+
+def get_last_known_site_contact() -> SiteContact:
+    """Return the last cached name and telephone of the sub-district, without using the database."""
+    known: SiteContact | None = shared.get(LAST_DUTY_KEY)
+    return known or SiteContact()
+
+
+def build_nav_links(entries: tuple[_NavEntry, ...], path: str) -> list[NavLink]:
+    """Build links for the entries whose page exists, marking the one to which the path belongs."""
+    return [
+        NavLink(
+            href, entry.title, entry.icon, entry.short, here=path == href or (href != "/" and path.startswith(href))
+        )
+        for entry in entries
+        if (href := reverse_or_empty(entry.name))
+    ]
+
+
+@lru_cache(NAV_CACHE_SIZE)
+def _render_nav_bar(template: str, found: tuple[NavLink | MenuSection, ...], phone: str, _language: str) -> SafeString:
+    """Render a bar of links, cached for all visitors with the same links and current page."""
+    return render_to_string(template, {"links": found, "phone": phone})
+
+
+def _get_workplace_name(viewer: Viewer) -> str:
+    """Return the name of a worker's place: that of the first grant with a place, else the sub-district."""
+    path = next((grant.path for grant in viewer.grants if grant.path), "")
+    known: SiteContact | None = shared.get(f"{DUTY_KEY}.{path}")
+    if known is None:
+        place = Place.objects.filter(path=path).only("name", "name_en").first() if path else None
+        known = SiteContact(place.name, place.name_en) if place else get_site_contact()
+        shared.set(f"{DUTY_KEY}.{path}", known, DUTY_SECONDS)
+    return known.title()
+
+
+def _list_footer_entries(viewer: Viewer) -> list[_NavEntry]:
+    switches = get_feature_switches()
+    return [entry for entry in FOOTER if switches.is_enabled_for(entry.name, viewer)]
+
+
+def _get_disabled_feature_title(request: HttpRequest, viewer: Viewer) -> Text:
+    """Return the title of the page's feature if it is switched off for the URL's community or the viewer."""
+    match = request.resolver_match
+    owner = find_owning_feature(match.view_name) if match else None
+    return (
+        owner.title
+        if owner and not owner.always and not get_feature_switches().is_url_enabled(request.path, viewer)
+        else ""
+    )
+
+
+def _choose_duty_phone(request: HttpRequest, viewer: Viewer, street: SiteContact) -> str:
+    """Return the telephone of the page's community, else of the visitor's own, else the sub-district's."""
+    named = request.resolver_match.kwargs if request.resolver_match else {}
+    asked = named.get("code") or named.get("number") or request.GET.get("community") or request.GET.get("place", "")
+    # A place code, a path and a register number all yield the community's code this way.
+    code = (str(asked) or viewer.home).strip("/").rpartition("/")[2].partition("-")[0]
+    return dict(street.own_phones).get(code, street.phone)
+
+
+def build_layout_context(request: HttpRequest) -> dict[str, Any]:
+    """Return the context that every template gets: site name, telephone, navigation and viewer."""
+    viewer: Viewer = getattr(request, "viewer", ANONYMOUS)
+    street = get_site_contact()
+    language, phone = get_language(), _choose_duty_phone(request, viewer, street)
+    staff_menu: Any = SimpleLazyObject(lambda: build_staff_menu(viewer, request.path))
+
+    def render_lazily(template: str, find: Callable[[], Iterable[NavLink | MenuSection]]) -> Any:
+        return SimpleLazyObject(lambda: _render_nav_bar(f"frame/{template}.html", tuple(find()), phone, language or ""))
+
+    return {
+        "size": get_text_size(request),
+        "language": language,
+        "english": is_english_active(),
+        "community": street.title(),
+        "phone": phone,
+        "street_phone": street.phone,
+        "hotline": HOTLINE,
+        "filings": list_site_filing_numbers(),
+        "viewer": viewer,
+        "session_ends": lambda: sessions.find_imminent_session_end(request, now=timezone.now()) if viewer.ref else None,
+        "idle_seconds": lambda: sessions.get_idle_timeout_seconds(request) if viewer.ref else 0,
+        "here": request.get_full_path(),
+        "tabs": render_lazily("tabs", lambda: build_nav_links(TABS, request.path)),
+        "mast_links": render_lazily("mast_links", lambda: build_nav_links((*TABS, SEARCH), request.path)),
+        "footer_links": render_lazily(
+            "footer_links",
+            lambda: build_nav_links(
+                (MY_ACCOUNT_ENTRY if viewer.ref else SIGN_IN_ENTRY, *_list_footer_entries(viewer)), ""
+            ),
+        ),
+        "practice_off": lambda: _get_disabled_feature_title(request, viewer),
+        "staff_menu": staff_menu,
+        "sidebar": render_lazily("sidebar", lambda: staff_menu.sections),
+        "official_account": lambda: find_official_account() is not None,
+        "in_demo": settings.MULIN_MODE == "demo",
+        "seat": SimpleLazyObject(lambda: _get_workplace_name(viewer)),
+    }

@@ -1,0 +1,227 @@
+"""The "four distances" indicators as sentences, for the web page, the poster and the newspaper."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import date
+from functools import cached_property
+
+from django.utils import dateformat
+from django.utils.html import conditional_escape, format_html
+from django.utils.safestring import SafeString
+from django.utils.translation import gettext as _
+
+from mulin.core.i18n.language import format_short_date, is_english_active
+from mulin.core.indicators.queries import IndicatorCell, IndicatorCount, IndicatorHistory
+from mulin.core.records import indicator_definitions
+from mulin.core.records.days import to_local_date
+from mulin.core.records.indicator_definitions import DISTANCES, OUTCOMES, Aggregation, IndicatorDefinition, Text
+from mulin.core.records.rates import MIN_SAMPLE_SIZE, Rate
+
+
+def format_year_month(month: date) -> str:
+    """Format a month as "November 2026" or "2026年11月", by the active language."""
+    return dateformat.format(month, "F Y" if is_english_active() else "Y年n月")
+
+
+def _format_full_date(day: date) -> str:
+    return dateformat.format(day, "j M Y" if is_english_active() else "Y年n月j日")
+
+
+def join_sentences(sentences: list[str]) -> str:
+    """Join the non-empty sentences, with spaces in English and without in Chinese."""
+    return (" " if is_english_active() else "").join(filter(None, sentences))
+
+
+def describe_suppression_reason() -> str:
+    """Return the sentence explaining that a figure is withheld because it covers too few people."""
+    return _("人太少，或者能拿它推出人太少的数，所以不写。")
+
+
+def format_indicator_value(one: IndicatorDefinition, cell: IndicatorCell) -> str:
+    """Format an indicator's value as minutes or as a percentage."""
+    return _("%(n)s 分钟") % {"n": cell.figure} if one.shape is Aggregation.MEDIAN else f"{cell.figure}%"
+
+
+@dataclass
+class IndicatorText:
+    """The display texts of one indicator for one place."""
+
+    book: IndicatorHistory
+    one: IndicatorDefinition
+    place: str
+
+    @cached_property
+    def count(self) -> IndicatorCount | None:
+        """Return the indicator's current stored count."""
+        return self.book.find_current_count(self.one)
+
+    @cached_property
+    def hidden(self) -> set[str]:
+        """Return the places for which the indicator is withheld."""
+        return self.book.compute_suppressed_places(self.one, self.count) if self.count else set()
+
+    @cached_property
+    def cell(self) -> IndicatorCell | None:
+        """Return the place's sums, or None if there is nothing to count or they are withheld."""
+        return self.count[self.place] if self.count and self.count[self.place].n and not self.withheld else None
+
+    @property
+    def withheld(self) -> bool:
+        """Return whether the place's figure is withheld because it covers too few people."""
+        return self.place in self.hidden
+
+    @property
+    def sentence(self) -> str:
+        """Return the indicator's value as a sentence, or the reason why there is none."""
+        if self.cell:
+            return str(self.one.sentence) % {"n": self.cell.figure}
+        unasked = _("最近一年没有问。") if self.one.shape is Aggregation.ASKED else _("还没有数过。")
+        why = unasked if not self.count else describe_suppression_reason() if self.withheld else self.one.nobody
+        return _("%(title)s：%(words)s") % {"title": self.one.title, "words": why}
+
+    @property
+    def marked(self) -> SafeString:
+        """Return the indicator's sentence as HTML, with the figure in bold."""
+        if not self.cell:
+            return conditional_escape(self.sentence)
+        before, after = (str(self.one.sentence) % {"n": "\n"}).split("\n")
+        return format_html("{}<b>{}</b>{}", before, self.cell.figure, after)
+
+    @property
+    def of(self) -> str:
+        """Return the figure's numerator and denominator in words."""
+        return str(self.one.of) % self.cell._asdict() if self.cell else ""
+
+    @property
+    def silent(self) -> str:
+        """Return a sentence on how many people gave no answer, or ""."""
+        n = self.count[self.place].silent if self.count and not self.withheld else 0
+        return str(self.one.silent) % {"n": n} if n else ""
+
+    @property
+    def brief(self) -> str:
+        """Return the indicator's sentence followed by the number of non-responses."""
+        return join_sentences([self.sentence, self.silent])
+
+    @property
+    def caveats(self) -> list[IndicatorText]:
+        """List the other indicators that qualify this one and have something to report."""
+        others = (
+            IndicatorText(self.book, one, self.place)
+            for one in indicator_definitions.list_caveat_indicators(self.one, self.book.month)
+        )
+        return [told for told in others if told.cell or told.silent]
+
+    @property
+    def days(self) -> str:
+        """Return a sentence on the period that the count covers."""
+        if self.count is None:
+            return ""
+        first, last = map(
+            _format_full_date if self.one.shape is Aggregation.ASKED else format_year_month,
+            (self.count.first, self.count.last),
+        )
+        if first == last:
+            return _("数的是 %(month)s。") % {"month": last}
+        return _("从 %(first)s到 %(last)s。") % {"first": first, "last": last}
+
+    @property
+    def doubt(self) -> str:
+        """Return a sentence on the figure's sampling error, or ""."""
+        if not (self.cell and self.one.chance):
+            return ""
+        ends = dict(zip(("low", "high"), self.cell.interval or (), strict=False))
+        return _("有误差，大约在 %(low)s 到 %(high)s 之间。") % ends if ends else _("份数太少，只能看个大概。")
+
+    @property
+    def ground(self) -> str:
+        """Return the context always shown with a figure: base, non-responses, period, error and last year."""
+        return join_sentences([self.of, self.silent, self.days, self.doubt, self.before or self._no_earlier])
+
+    @property
+    def _no_earlier(self) -> str:
+        return _("去年没有可以比的数。") if self.cell else ""
+
+    @cached_property
+    def before(self) -> str:
+        """Describe last year's figure and whether the difference is significant."""
+        now, then = self.count, self.book.find_previous_count(self.one, self.count)
+        if then is None or not then[self.place].n or self.place in self.book.compute_suppressed_places(self.one, then):
+            return ""
+        if then.version != self.one.version:
+            return _("数法改过，不和以前的比。")
+        facts = {"when": format_year_month(then.month), "n": format_indicator_value(self.one, then[self.place])}
+        said = [_("%(when)s是 %(n)s。") % facts]
+        if now and self.cell and self.book.has_boundary_changed(self.place, now, then):
+            said.append(_("那以后这里的范围或者人口变了很多，两个数不能比。"))
+        elif self.cell and self.one.chance:
+            verdicts = (_("差别可能只是碰巧。"), _("现在高了，不是碰巧。"), _("现在低了，不是碰巧。"))
+            said.append(verdicts[self.cell.compare_significantly(then[self.place])])
+        return join_sentences(said)
+
+    @property
+    def written(self) -> str:
+        """Describe how many answers were entered by staff, and how many arrived in bursts."""
+        cell = self.cell or IndicatorCell()
+        noted = _("%(n)s%% 的回答是工作人员替本人记的。") % {"n": Rate(cell.noted, cell.n).percent}
+        rushed = _("有 %(n)s 份是一小时里连着进来的，出自同一位工作人员或者同一个社区。") % {"n": cell.rushed}
+        return join_sentences([noted if cell.noted else "", rushed if cell.rushed else ""])
+
+    @cached_property
+    def cautions(self) -> str:
+        """Return the data-quality warnings: staff-entered answers, their bias and any later recount."""
+        return (
+            join_sentences([self.written, *self._list_bias_and_recount_notes(self.count, self.cell)])
+            if self.count and self.cell
+            else ""
+        )
+
+    def _list_bias_and_recount_notes(self, count: IndicatorCount, cell: IndicatorCell) -> Iterator[str]:
+        noted, own = Rate(cell.noted_good, cell.noted), Rate(cell.good - cell.noted_good, cell.n - cell.noted)
+        # Compare the two groups only if no count in either is small enough to identify somebody.
+        if all(
+            it.n and not (0 < it.good < MIN_SAMPLE_SIZE or 0 < it.n - it.good < MIN_SAMPLE_SIZE) for it in (noted, own)
+        ):
+            yield _("替记的回答里是 %(noted)s%%，其余的是 %(own)s%%。") % {"noted": noted.percent, "own": own.percent}
+        again = count.again
+        if (
+            again
+            and again[self.place][:2] != cell[:2]
+            and self.place not in self.book.compute_suppressed_places(self.one, again)
+        ):
+            # No counts: their difference would tell of the one person whose record changed.
+            facts = {
+                "day": format_short_date(to_local_date(again.at)),
+                "n": format_indicator_value(self.one, again[self.place]),
+            }
+            yield (
+                _("记录后来改过，%(day)s重数是 %(n)s。") % facts if again[self.place].n else _("这些记录后来都没有了。")
+            )
+            yield _("这期间有人依法删除了自己的信息；记下的数不变。") if again.erased else ""
+
+
+@dataclass(frozen=True)
+class IndicatorSection:
+    """One distance or outcome, with its lead indicator and its other indicators."""
+
+    key: str
+    title: Text
+    lead: IndicatorText
+    others: list[IndicatorText]
+
+    @property
+    def caveats(self) -> str:
+        """Return the sentences that must be printed with the section's lead indicator."""
+        return join_sentences([told.brief for told in self.lead.caveats])
+
+
+def list_indicator_sections(book: IndicatorHistory, place: str) -> list[IndicatorSection]:
+    """List the sections for the distances and outcomes that at least one app measures."""
+    found, every = [], indicator_definitions.list_indicators_in_force(book.month)
+    for key, title in (DISTANCES | OUTCOMES).items():
+        those = sorted((one for one in every if one.heading == key), key=lambda one: not one.lead)
+        if told := [IndicatorText(book, one, place) for one in those]:
+            found.append(IndicatorSection(key, title, told[0], told[1:]))
+    return found

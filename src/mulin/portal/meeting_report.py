@@ -1,0 +1,260 @@
+"""The yearly report on meetings by community; every figure links to its rows.
+
+It lives in the portal because it combines the agendas of meetings with the outcomes of matters.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, field
+from datetime import date
+from functools import partial
+from typing import NamedTuple
+
+from django.db.models import Count, Q, QuerySet
+from django.http import Http404, HttpResponse
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.functional import Promise
+from django.utils.http import urlencode
+from django.utils.translation import gettext_lazy as _
+from django.utils.translation import pgettext_lazy
+
+from mulin.apps.deliberation.models import Remark, Resolution, ResolvedMatter
+from mulin.apps.voice.models import Matter
+from mulin.apps.voice.rules.matter import Outcome, Phase
+from mulin.apps.voice.table import iter_commitment_export_rows, iter_matter_export_rows
+from mulin.core import gate
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.gate import Viewer
+from mulin.core.meetings.models import AgendaItem, Attendance, Capacity, Meeting
+from mulin.core.meetings.queries import HELD_STATES
+from mulin.core.meetings.views import listing as listing_of_meetings
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.queries import list_permitted_places
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.records.models import Thread
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import Cell, Column, Export, Link, Listing, SearchFilter, serve_list
+
+FIRST_YEAR = 2000
+CONSULTATIVE_KINDS = frozenset(
+    {Meeting.Kind.TALK, Meeting.Kind.HEARING, Meeting.Kind.APPRAISAL}
+)  # these hear, they do not decide
+HELD: str | Promise = _("召开会议")
+MATTERS: dict[str, str | Promise] = {
+    "raised": _("涉及事项"),
+    "decided": _("会上议定"),
+    "delivered": _("已办结"),
+    "solved": _("已解决"),
+}
+OFFICIAL_CAPACITIES = frozenset({Capacity.OFFICE, Capacity.UNIT, Capacity.COMMITTEE, Capacity.SUPERVISOR})
+OTHERS = frozenset({Capacity.WORKER, Capacity.GUEST})
+PEOPLE: dict[str, tuple[str | Promise, frozenset[str]]] = {
+    "residents": (_("居民（人次）"), frozenset(Capacity) - OFFICIAL_CAPACITIES - OTHERS),
+    "power": (_("任职人员和单位（人次）"), OFFICIAL_CAPACITIES),
+    "others": (_("工作人员和列席（人次）"), OTHERS),
+}
+
+
+@dataclass
+class MeetingStatistics:
+    """One place's meeting figures; matters are held by number, so that none counts twice."""
+
+    held: int = 0
+    people: dict[str, int] = field(default_factory=lambda: dict.fromkeys(PEOPLE, 0))
+    matters: dict[str, set[str]] = field(default_factory=lambda: {name: set() for name in MATTERS})
+
+    def cells(self) -> list[tuple[str, str | Promise, int]]:
+        """List each figure as its key, label and value."""
+        return [
+            ("held", HELD, self.held),
+            *((name, PEOPLE[name][0], n) for name, n in self.people.items()),
+            *((name, MATTERS[name], len(numbers)) for name, numbers in self.matters.items()),
+        ]
+
+    def add(self, other: MeetingStatistics) -> None:
+        """Add another place's figures to these."""
+        self.held += other.held
+        for name, n in other.people.items():
+            self.people[name] += n
+        for name, numbers in other.matters.items():
+            self.matters[name] |= numbers
+
+
+class PlaceRow(NamedTuple):
+    """One place's row in the yearly meeting report."""
+
+    place: Place
+    figures: list[tuple[str, str | Promise, int]]
+
+
+def list_meetings_held(viewer: Viewer, year: int, within: str = "") -> QuerySet[Meeting]:
+    """List the meetings held in a year in the places where the viewer manages meetings."""
+    first, last = (start_of_day(date(each, 1, 1)) for each in (year, year + 1))
+    rows = Meeting.objects.filter(state__in=HELD_STATES, starts_at__gte=first, starts_at__lt=last)
+    rows = rows.filter(viewer.build_scope_filter("meeting.call"), place_path__startswith=within)
+    return gate.filter_visible(rows, viewer, "list")
+
+
+def _list_discussed_numbers(meetings: QuerySet[Meeting]) -> Iterable[tuple[str, str, bool]]:
+    """Yield the place and register number of everything the meetings discussed, and whether it was decided."""
+    items = AgendaItem.objects.filter(meeting__in=meetings).exclude(about="")
+    for path, kind, number, said, postponed in items.values_list(
+        "meeting__place_path", "meeting__kind", "about", "disposition", "postponed"
+    ):
+        yield path, number, bool(said) and not postponed and kind not in CONSULTATIVE_KINDS
+    remarks = Remark.objects.filter(meeting__in=meetings)
+    onward = dict(
+        Thread.objects.filter(number__in=remarks.values("number"))
+        .exclude(continues_in="")
+        .values_list("number", "continues_in")
+    )
+    for path, number in remarks.values_list("meeting__place_path", "number"):
+        yield path, onward.get(number, number), False
+    resolved = ResolvedMatter.objects.filter(resolution__meeting__in=meetings)
+    resolved = resolved.exclude(resolution__state=Resolution.State.REVOKED)
+    for path, number in resolved.values_list("resolution__place_path", "number"):
+        yield path, number, True
+
+
+def _list_matter_outcomes(meetings: QuerySet[Meeting]) -> Iterator[tuple[str, str, str]]:
+    """Yield a place, figure name and matter number for each figure in which a discussed matter counts."""
+    taken = list(_list_discussed_numbers(meetings))
+    rows = Matter.objects.filter(thread__number__in={number for _path, number, _decided in taken})
+    stands = {
+        number: (phase, outcome)
+        for number, phase, outcome in rows.values_list("thread__number", "phase", "outcome")
+        if phase != Phase.MERGED
+    }
+    for path, number, decided in taken:
+        if number not in stands:  # a voice that waits, or went into no matter
+            continue
+        phase, outcome = stands[number]
+        over = phase == Phase.DONE or (phase == Phase.CLOSED and outcome != Outcome.EXPLAINED)
+        is_so = {"raised": True, "decided": decided, "delivered": over, "solved": outcome == Outcome.SOLVED}
+        yield from ((path, name, number) for name, holds in is_so.items() if holds)
+
+
+def compute_meeting_statistics(meetings: QuerySet[Meeting]) -> dict[str, MeetingStatistics]:
+    """Compute the meeting figures by place path, in seven queries however many meetings there are."""
+    found: dict[str, MeetingStatistics] = defaultdict(MeetingStatistics)
+    for path, n in meetings.order_by().values_list("place_path").annotate(n=Count("pk")):
+        found[path].held = n
+    seats = Attendance.objects.filter(meeting__in=meetings).order_by()
+    for path, capacity, n in seats.values_list("meeting__place_path", "capacity").annotate(n=Count("pk")):
+        name = next(name for name, (_title, capacities) in PEOPLE.items() if capacity in capacities)
+        found[path].people[name] += n
+    for path, name, number in _list_matter_outcomes(meetings):
+        found[path].matters[name].add(number)
+    return found
+
+
+def _get_requested_year(request: Request, today: date) -> int:
+    asked = request.GET.get("year", "")
+    year = int(asked) if asked.isascii() and asked.isdecimal() and len(asked) == 4 else today.year
+    return min(max(year, FIRST_YEAR), today.year + 1)
+
+
+def _list_viewer_places(viewer: Viewer) -> list[Place]:
+    return list(list_permitted_places(viewer, "meeting.call"))
+
+
+def _build_figure_rows_url(name: str, year: int, place: Place | None = None) -> str:
+    return (
+        reverse("talk-rows", args=[name])
+        + "?"
+        + urlencode({"year": str(year), **({"place": place.path} if place else {})})
+    )
+
+
+def _build_figure_column(position: int, year: int) -> Column:
+    name, title, _none = MeetingStatistics().cells()[position]
+    return Column(
+        title,
+        lambda row: Cell(row.figures[position][2], href=_build_figure_rows_url(name, year, row.place)),
+        numeric=True,
+    )
+
+
+@declare_page_access(verb="meeting.call")
+def show_yearly_meeting_report(request: Request) -> HttpResponse:
+    """Show a year's meeting figures by community."""
+    viewer, today = request.viewer, to_local_date(timezone.now())
+    year = _get_requested_year(request, today)
+    found, whole, rows = compute_meeting_statistics(list_meetings_held(viewer, year)), MeetingStatistics(), []
+    for place in _list_viewer_places(viewer):
+        if place.path in found or place.kind != Kind.STREET:
+            one = found.get(place.path, MeetingStatistics())
+            whole.add(one)
+            rows.append(PlaceRow(place, one.cells()))
+    listing = Listing(
+        title=_("%(year)s年会议统计") % {"year": year},
+        parent=Link(listing_of_meetings.TITLE, reverse("meetings:desk")),
+        rows=rows,
+        columns=[
+            Column(_("社区"), lambda row: row.place.title),
+            *(_build_figure_column(position, year) for position in range(len(whole.cells()))),
+        ],
+        export=Export(NOBODY),
+        links=[Link(str(other), f"?year={other}", icon) for other, icon in _list_other_years(year, today)],
+    )
+    figures = {name: (title, n, _build_figure_rows_url(name, year)) for name, title, n in whole.cells()}
+    lesser = [figures.pop("power"), figures.pop("others")]
+    return serve_list(request, listing, "portal/talks.html", {"figures": figures.values(), "lesser": lesser})
+
+
+def _list_other_years(year: int, today: date) -> list[tuple[int, str]]:
+    years = ((year - 1, "chevron-left"), (year + 1, "chevron-right"))
+    return [(other, icon) for other, icon in years if FIRST_YEAR <= other <= today.year]
+
+
+def _build_matter_cell(row: Matter) -> Cell:
+    return Cell(row.title, href=reverse("voice:thread", args=[row.thread.number]), note=row.thread.number)
+
+
+@declare_page_access(verb="meeting.call")
+def list_meeting_report_rows(request: Request, what: str) -> HttpResponse:
+    """List the meetings or the matters behind one figure of the yearly meeting report."""
+    viewer, today = request.viewer, to_local_date(timezone.now())
+    year, places = _get_requested_year(request, today), _list_viewer_places(viewer)
+    place = next((one for one in places if one.path == request.GET.get("place")), None)
+    # the street's own meetings stand at the street, not all that lie below it
+    meetings = (
+        list_meetings_held(viewer, year).filter(place_path=place.path) if place else list_meetings_held(viewer, year)
+    )
+    listing = partial(
+        Listing,
+        subtitle=place.title if place else "",
+        parent=Link(_("%(year)s年会议统计") % {"year": year}, f"{reverse('talks')}?year={year}"),
+        filters=[SearchFilter(_("名称或编号"), ["title", "thread__number"])],
+    )
+    if what == "held" or what in PEOPLE:
+        title, columns = HELD, list(listing_of_meetings.COLUMNS)
+        if what in PEOPLE:
+            counts = Count("attendance", filter=Q(attendance__capacity__in=PEOPLE[what][1]))
+            title, meetings = PEOPLE[what][0], meetings.annotate(n=counts).filter(n__gt=0)
+            columns.append(Column(_("人次"), "n", sort="n", numeric=True))
+        rows = meetings.select_related("thread", "place").order_by("-starts_at", "-pk")
+        return serve_list(request, listing(title=title, rows=rows, columns=columns, export=listing_of_meetings.EXPORT))
+    if what not in MATTERS:
+        raise Http404
+    numbers = {number for _path, name, number in _list_matter_outcomes(meetings) if name == what}
+    matters = gate.filter_visible(Matter.objects.filter(thread__number__in=numbers), viewer, "list")
+    return serve_list(
+        request,
+        listing(
+            title=MATTERS[what],
+            rows=matters.select_related("thread", "holder").order_by("-opened_at", "-pk"),
+            columns=[
+                Column(pgettext_lazy("kind", "事项"), _build_matter_cell, sort="title"),
+                Column(_("承办单位"), lambda row: row.holder.title, sort="holder__name"),
+                Column(_("受理日期"), lambda row: to_local_date(row.opened_at), sort="opened_at"),
+            ],
+            export=Export(
+                NOBODY,
+                iter_commitment_export_rows if request.GET.get("list") == "promises" else iter_matter_export_rows,
+            ),
+        ),
+    )

@@ -1,0 +1,120 @@
+"""The public register (公开台账): its entries, daily check codes, checking a printed code, and attachments."""
+
+from __future__ import annotations
+
+from django import forms
+from django.core.paginator import Paginator
+from django.http import Http404, HttpResponse
+from django.shortcuts import render
+from django.template.loader import render_to_string
+from django.utils.safestring import SafeString
+from django.utils.translation import gettext_lazy as _
+from django.utils.translation import gettext_noop
+
+from mulin.apps.voice.models import Voice
+from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
+from mulin.canon import normalize_typed_code
+from mulin.core import gate, storage
+from mulin.core.access.actor_names import get_public_actor_names
+from mulin.core.exports.disclosure import NOBODY, Disclosure, iter_column_uuids, mark_as_download
+from mulin.core.records import queries
+from mulin.core.records.days import find_day_by_checksum
+from mulin.core.records.entry_text import describe_entry, get_resident_label
+from mulin.core.records.fragment_cache import get_cached_fragment
+from mulin.core.records.models import Attachment, Day
+from mulin.core.records.writing import parse_entry_rows
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.portal.public_pages import get_thread_link
+
+PAGE_SIZE = 20
+DAYS_PER_PAGE = 30
+CODE_LENGTH = 12  # of a day's code
+
+
+class CheckCodeForm(forms.Form):
+    """Form for a daily check code copied from a printed notice."""
+
+    code = forms.CharField(
+        label=_("纸上印的校验码"),
+        max_length=40,
+        help_text=_("三组字，像 MGSW-HEM3-20E7，印在公告和社区报上"),
+        widget=forms.TextInput(attrs={"autocomplete": "off", "autocapitalize": "characters"}),
+    )
+
+    def clean_code(self) -> str:
+        """Require all twelve characters, so that an incomplete code is not reported as unknown."""
+        code: str = self.cleaned_data["code"]
+        signs = len(normalize_typed_code(code))
+        if signs != CODE_LENGTH:
+            raise forms.ValidationError(_("校验码有 12 个字，这里写了 %(n)s 个。"), params={"n": signs})
+        return code
+
+
+@declare_page_access(everybody=True)
+def show_public_register(request: Request) -> HttpResponse:
+    """Show the register's entries, newest first, without the text of private reports."""
+
+    def render_entries() -> SafeString:
+        shown = queries.RegisterPaginator(PAGE_SIZE).get_page(request.GET.get("page"))
+        rows = list(shown)
+        lines = parse_entry_rows(rows)
+        told = get_public_actor_names({line.actor for line in lines})
+        table = [
+            (
+                row,
+                get_thread_link(row.thread),
+                told.get(line.actor) or get_resident_label(line, row.thread.kind),
+                describe_entry(row.thread.kind, line)[0],
+            )
+            for row, line in zip(rows, lines, strict=True)
+        ]
+        return render_to_string("portal/register_lines.html", {"request": request, "page": shown, "table": table})
+
+    context = {
+        "lines": get_cached_fragment(f"register?{request.GET.urlencode()}", render_entries),
+        "day": queries.find_latest_sealed_day(),
+        "form": CheckCodeForm(),
+    }
+    return render(request, "portal/register.html", context)
+
+
+@declare_page_access(everybody=True)
+def check_printed_code(request: Request) -> HttpResponse:
+    """Check a printed daily code against the register as it is now."""
+    form = CheckCodeForm(request.GET or None)
+    found = None
+    if request.GET and form.is_valid():
+        day = find_day_by_checksum(form.cleaned_data["code"])
+        if day is None:
+            form.add_error("code", _("没有哪一天是这个校验码。请再对一遍；如果没有抄错，请保存好那张纸，告诉大家。"))
+        else:
+            found = queries.compare_day_with_register(day)
+    status = 422 if form.is_bound and form.errors else 200
+    return render(request, "portal/register_check.html", {"form": form, "found": found}, status=status)
+
+
+@declare_page_access(everybody=True)
+def list_daily_codes(request: Request) -> HttpResponse:
+    """List the register's daily check codes, newest first."""
+    shown = Paginator(Day.objects.order_by("-date"), DAYS_PER_PAGE).get_page(request.GET.get("page"))
+    return render(request, "portal/register_days.html", {"page": shown})
+
+
+@declare_page_access(everybody=True)
+def serve_thread_attachment(request: Request, uuid: str) -> HttpResponse:
+    """Return a thread's photo or PDF to a viewer who may see it."""
+    viewer = request.viewer
+    row = gate.get_visible_or_404(Attachment.objects.select_related("thread"), viewer, "read", uuid=uuid)
+    data = storage.read_file(row.path)
+    if data is None:
+        raise Http404
+    response = HttpResponse(data, content_type=row.content_type)
+    if row.content_type != "image/jpeg":
+        speaker = iter_column_uuids(Voice.objects.filter(thread=row.thread_id), "speaker__uuid")
+        discloses = (
+            Disclosure(speaker, "words", gettext_noop("下载交来的文件")) if row.role in RESIDENT_PHOTO_ROLES else NOBODY
+        )
+        mark_as_download(response, f"{row.uuid}.pdf", discloses=discloses)
+    public = row.audience == Attachment.PUBLIC and row.thread.public
+    response["Cache-Control"] = "private, max-age=86400" if public else "private, no-store"  # it may be taken back
+    return response

@@ -1,0 +1,134 @@
+"""robots.txt, the sitemap and feeds for crawlers.
+
+Matters are hidden from search engines: a reporter may withdraw the text, and a copy elsewhere would
+keep it.
+"""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any
+from urllib.parse import quote
+
+from django.conf import settings
+from django.db.models import QuerySet
+from django.http import Http404, HttpResponse
+from django.shortcuts import render
+from django.urls import reverse
+from django.utils.deprecation import MiddlewareMixin
+from django.utils.feedgenerator import Atom1Feed
+from django.utils.http import http_date
+from django.utils.translation import gettext as _
+
+from mulin.core.gate import ANONYMOUS
+from mulin.core.places.queries import find_subdistrict, list_communities
+from mulin.core.practices.state import get_feature_switches
+from mulin.core.records.models import Thread
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.portal.preferences import allow_public_caching
+from mulin.portal.public_pages import describe_thread_kind, get_thread_link
+
+INDEXED_THREAD_KINDS = (
+    "meeting",
+    "resolution",
+    "survey",
+    "brief",
+    "siting",
+    "rooms",
+    "method",
+    "article",
+    "activity",
+)  # kinds of threads that programs are told of
+STATIC_SITEMAP_PAGES = (
+    "home",
+    "calendar",
+    "culture:activities",
+    "deliberation:meetings",
+    "deliberation:resolutions",
+    "surveys:list",
+    "reports:briefs",
+    "care:near",
+    "nearby:where",
+    "press:articles",
+    "press:board",
+    "press:methods",
+    "timebank:bank",
+    "paper",
+    "register",
+    "privacy",
+)
+MOST, NEW = 5_000, 40
+AN_HOUR, A_DAY = 3600, 86400
+NOT_INDEXED = ("/api/", "/open311/", "/matters/", "/t/", "/photo/", "/post/", "/search/")
+
+
+class NoIndexMiddleware(MiddlewareMixin):
+    """Middleware that marks pages showing matters as noindex, for crawlers that skip robots.txt."""
+
+    def process_response(self, request: Request, response: HttpResponse) -> HttpResponse:
+        """Add the X-Robots-Tag header on paths that must not be indexed."""
+        if request.path.startswith(NOT_INDEXED):
+            response["X-Robots-Tag"] = "noindex, nofollow, noarchive"
+        return response
+
+
+def _list_indexable_threads(within: str = "") -> QuerySet[Thread]:
+    return Thread.objects.filter(public=True, kind__in=INDEXED_THREAD_KINDS, place_path__startswith=within).order_by(
+        "-changed_at"
+    )
+
+
+@declare_page_access(everybody=True, program=True)
+def serve_robots_txt(request: Request) -> HttpResponse:
+    """Return robots.txt; a demo, whose people are made up, disallows everything."""
+    facts = {"demo": settings.MULIN_MODE == "demo", "sitemap": request.build_absolute_uri(reverse("sitemap"))}
+    return allow_public_caching(render(request, "portal/robots.txt", facts, content_type="text/plain"), A_DAY)
+
+
+@declare_page_access(everybody=True, program=True)
+def serve_sitemap(request: Request) -> HttpResponse:
+    """Return the XML sitemap: fixed pages, communities, then threads by latest change."""
+    pages: list[tuple[str, datetime | None]] = [
+        (reverse(name), None) for name in STATIC_SITEMAP_PAGES if get_feature_switches().is_enabled_for(name, ANONYMOUS)
+    ]
+    pages += [(reverse("community", args=[place.code]), None) for place in list_communities()]
+    pages += [(get_thread_link(thread), thread.changed_at) for thread in _list_indexable_threads()[:MOST]]
+    urls = [(request.build_absolute_uri(path), changed) for path, changed in pages if path]
+    return allow_public_caching(
+        render(request, "portal/sitemap.xml", {"urls": urls}, content_type="application/xml"), AN_HOUR
+    )
+
+
+@declare_page_access(everybody=True, program=True)
+def serve_news_feed(request: Request) -> HttpResponse:
+    """Return the Atom feed of recent public threads, for the sub-district or one community."""
+    asked = request.GET.get("place", "")
+    home = next((place for place in list_communities() if place.path == asked), None) if asked else find_subdistrict()
+    if asked and home is None:
+        raise Http404
+    rows = list(
+        _list_indexable_threads(asked).only(
+            "number", "kind", "title", "public", "place_path", "opened_at", "changed_at"
+        )[:NEW]
+    )
+    rows = [row for row in rows if get_thread_link(row)]
+    name = home.title if home else _("睦邻")
+    here = request.build_absolute_uri(reverse("news")) + (f"?place={quote(asked, safe='')}" if asked else "")
+    front = reverse("community", args=[home.code]) if asked and home else reverse("home")
+    made = Atom1Feed(
+        title=_("%(place)s：最近的事") % {"place": name},
+        link=request.build_absolute_uri(front),
+        description="",
+        feed_url=here,
+        author_name=name,
+        language=request.LANGUAGE_CODE,
+    )
+    for row in rows:
+        facts: dict[str, Any] = {"pubdate": row.opened_at, "updateddate": row.changed_at}
+        link = request.build_absolute_uri(get_thread_link(row))
+        title = _("%(kind)s：%(title)s") % {"kind": describe_thread_kind(row), "title": row.title}
+        made.add_item(title=title, link=link, description="", unique_id=link, **facts)
+    answer = HttpResponse(made.writeString("utf-8"), content_type="application/atom+xml; charset=utf-8")
+    if rows:
+        answer.headers["Last-Modified"] = http_date(rows[0].changed_at.timestamp())
+    return allow_public_caching(answer, AN_HOUR)

@@ -1,0 +1,71 @@
+"""The demo's newspaper issues: the latest quarter's is printed automatically, all four on demand."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+
+from django.utils import timezone
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.press.actions import issue_publishing, issues
+from mulin.apps.press.actions.issues import MOTTO, NAME, IssueSettings
+from mulin.apps.press.models import Issue
+from mulin.core import jobs
+from mulin.core.gate import SYSTEM
+from mulin.core.jobs.work import JobRun
+from mulin.core.places.models import Place
+from mulin.core.places.queries import find_subdistrict
+from mulin.core.records.days import to_local_date
+from mulin.core.records.models import Entry
+
+QUARTERS, QUARTER = 4, timedelta(days=91)
+JOB = "demo.newspaper"
+
+
+def print_quarterly_issues(site: str, quarters: int) -> bool:
+    """Print an issue for each recent quarter that has none; return False if the demo has no history."""
+    place = find_subdistrict()
+    last = Entry.objects.order_by("-seq").values_list("at", flat=True).first()
+    if place is None or last is None:
+        return False
+    own = Issue.objects.filter(place=place, begun_by=SYSTEM.ref)
+    own.filter(printed_at=None).delete()  # left by a run that was stopped
+    if Issue.objects.filter(place=place, printed_at=None).exists():  # a visitor is making one
+        return True
+    days = list(own.values_list("day", flat=True))
+    for back in reversed(range(quarters)):
+        until = last - back * QUARTER
+        if all(abs(to_local_date(until) - day) > QUARTER / 2 for day in days):
+            _print_backdated_issue(place, site, until)
+    return True
+
+
+def print_year_of_issues(site: str) -> str:
+    """Print all four quarterly issues and return a message saying where to read them."""
+    if not print_quarterly_issues(site, QUARTERS):
+        return "还没有可以登的事。 There is nothing to tell yet."
+    return f"印好了四期{NAME}： {site}/newspaper/  Four issues are printed."
+
+
+def enqueue_latest_issue(port: int) -> None:
+    """Queue a job that prints the latest newspaper issue, unless an issue has been printed already."""
+    if not Issue.objects.exclude(printed_at=None).exists():
+        jobs.enqueue_job(JOB, by=SYSTEM, now=timezone.now(), key=JOB, facts={"port": port})
+
+
+def _print_latest_issue(work: JobRun) -> None:
+    with work.held():
+        print_quarterly_issues(f"http://127.0.0.1:{work.facts['port']}", 1)
+
+
+def register_newspaper_job() -> None:
+    jobs.register(JOB, _print_latest_issue, title=_("排印演示用的社区报"), attempts=2)
+
+
+def _print_backdated_issue(place: Place, site: str, until: datetime) -> None:
+    """Lay out and print one newspaper issue as it would have been made at `until`."""
+    shape = IssueSettings(name=NAME, day=to_local_date(until), motto=MOTTO, leaflet=True)
+    issue = issues.create_issue(place=place, shape=shape, by=SYSTEM, now=until, since=until - QUARTER)
+    Issue.objects.filter(pk=issue.pk).update(site=site)
+    issues.lay_out_issue(uuid=issue.uuid, version=issue.version, now=until)
+    issue_publishing.print_issue(uuid=issue.uuid, version=issue.version, by=SYSTEM, now=timezone.now())

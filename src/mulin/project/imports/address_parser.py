@@ -1,0 +1,102 @@
+"""Parsing of an address, whose places may not exist yet, into estate, building, entrance and door."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from difflib import SequenceMatcher
+from typing import NamedTuple
+
+from mulin.core.parsing import normalize_input
+from mulin.core.places import address
+from mulin.core.places.normalization import build_name_key
+
+GROUP = "组"
+_NUMERAL = "[零〇一二三四五六七八九十]"
+_WORD = re.compile(rf"(?:[\da-z]|{_NUMERAL})(号楼|#楼?|幢|栋|棟|座|排|(?:村民)?小?组|队|社(?!区)|号(?!院))")
+_SPELLED = {"#": "号楼", "#楼": "号楼", "棟": "栋", "队": "队"}
+_NAMED = re.compile(r"(\D+?(?:\d+弄)?)(\d{1,5}(?:-\d{1,3})?)([号室]?)")
+_DISTRICT = r"\D{1,2}[^\W小社园苑东南西北中a-zA-Z一二三四五][区县]"  # 西湖区, but not 桂花小区 or 桂花东区
+_ABOVE = re.compile(rf"^(?:\D{{2,3}}省)?(?:\D{{1,2}}[^城都]市)?(?:{_DISTRICT})?(?=\D{{2}})")
+_ROAD = re.compile(r"^.+[路街道巷]\d+号(?=\D{2})")
+_ENDING = re.compile(r"(?<=..)(?:小区|花园|新村|[园苑院村庄])$")
+_DISTINGUISHING_CHARACTER = re.compile(r"[\da-z东南西北中前后上下新老大小]")  # 东区 and 西区 are two estates
+
+
+class ParsedHome(NamedTuple):
+    """The parts of an address; `word` is 幢, 组 or similar, and a road or named house has `house`, not `number`."""
+
+    estate: str
+    number: str
+    word: str = ""
+    house: str = ""
+    unit: str = ""
+    door: str = ""
+
+    @property
+    def is_group(self) -> bool:
+        """Return whether the address names a village group rather than a building."""
+        return self.word in {GROUP, "队"}
+
+
+def parse_home_address(text: str, above: Sequence[str]) -> ParsedHome | None:
+    """Parse an address into its parts, stripping the sub-district and community names given in `above`.
+
+    >>> parse_home_address("桂花社区桂花园3幢2单元201室", ["百果街道", "桂花社区"])
+    ListedHome(estate='桂花园', number='3', word='幢', house='', unit='2', door='201')
+    >>> parse_home_address("人民路12号", ["百果街道", "桂花社区"])
+    ListedHome(estate='', number='', word='', house='人民路', unit='', door='12')
+    """
+    rest = _ABOVE.sub("", normalize_input(text))
+    for name in above:
+        rest = rest.partition(name)[2].lstrip(" ,-") or rest
+    rest = _ROAD.sub("", rest)
+    key = build_name_key(rest)
+    if named := _NAMED.fullmatch(key):
+        house, door, ending = named.groups()
+        is_named_house = (
+            house.endswith(("楼", "公寓", "大厦")) or ending == "号" or not address.has_numbered_entrances(house)
+        )
+        if is_named_house and not _WORD.search(house) and not house.isascii() and house != "第":
+            return ParsedHome(
+                "", "", house=house, door="-".join(map(address.normalize_address_number, door.split("-")))
+            )
+    written = address.parse_address(rest)
+    if written is None:
+        return None
+    found = _WORD.search(key, len(written.compound))
+    word = found[1] if found else ""
+    if word == "号" and not written.door:  # a house number in a village without groups
+        return None if written.compound else ParsedHome("", "", house=above[-1], door=written.building)
+    if not (word or written.door):
+        return None
+    word = GROUP if word.endswith((GROUP, "社")) else _SPELLED.get(word, word)
+    return ParsedHome(written.compound.upper(), written.building, word, unit=written.unit, door=written.door)
+
+
+def build_estate_key(name: str) -> str:
+    """Return a key that is equal for spellings that certainly mean the same estate.
+
+    >>> build_estate_key("桂花园小区二期") == build_estate_key("桂花园2期")
+    True
+    """
+    key = re.sub(
+        rf"{_NUMERAL}+(?=[期区])", lambda found: address.normalize_address_number(found[0]), build_name_key(name)
+    )
+    return re.sub("(?<=..)小区", "", key)
+
+
+def is_similar_estate_name(one: str, other: str) -> bool:
+    """Return whether two estate keys differ only in their ending or in one insignificant character.
+
+    >>> is_similar_estate_name("桂花园", "桂花苑"), is_similar_estate_name("桂花园", "贵花园"), is_similar_estate_name("桂花园1期", "桂花园2期")
+    (True, True, False)
+    """
+    if _ENDING.sub("", one) == _ENDING.sub("", other):
+        return True
+    edits = [step for step in SequenceMatcher(None, one, other).get_opcodes() if step[0] != "equal"]
+    if len(edits) != 1 or min(len(one), len(other)) < 3:
+        return False
+    _kind, start, end, other_start, other_end = edits[0]
+    ours, theirs = one[start:end], other[other_start:other_end]
+    return max(len(ours), len(theirs)) == 1 and not _DISTINGUISHING_CHARACTER.search(ours + theirs)
