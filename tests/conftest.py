@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from pytest_django.plugin import DjangoDbBlocker
 
-from tests.outbound import watched
+from tests.network_guard import watched
 
 if TYPE_CHECKING:
     from tests.snapshot import Snapshot
@@ -72,9 +72,9 @@ def _every_practice_is_on(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.fixture(scope="session")
 def _lent(django_db_modify_db_settings: None) -> bool:
     """Whether the run begins with the tables a run before left: no migration changed since."""
-    from tests import migrated  # noqa: PLC0415 - settings first
+    from tests import schema_dump  # noqa: PLC0415 - settings first
 
-    return migrated.lend()
+    return schema_dump.lend()
 
 
 @pytest.fixture(scope="session")
@@ -90,11 +90,11 @@ def django_db_setup(
     """What stands in the test database after the migrations; brought back where Django would empty the tables."""
     from django.core.management.commands import flush  # noqa: PLC0415 - settings first
 
-    from tests import migrated, snapshot  # noqa: PLC0415 - settings first
+    from tests import schema_dump, snapshot  # noqa: PLC0415 - settings first
 
     with django_db_blocker.unblock():
         if not request.getfixturevalue("_lent"):
-            migrated.keep()
+            schema_dump.keep()
         empty = snapshot.taken()
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(flush.Command, "handle", lambda _self, **_options: empty.restore())
@@ -130,7 +130,7 @@ def _files_in_a_folder_of_their_own(settings: object, _folders: Iterator[Path]) 
 def _quick_passwords(request: pytest.FixtureRequest, settings: Any) -> None:
     """Quick tests hash passwords and PINs with little work. Full ones may share them with a real server."""
     if not request.node.get_closest_marker("full"):
-        settings.PASSWORD_HASHERS = ["tests.quick.QuickArgon2", *settings.PASSWORD_HASHERS[1:]]
+        settings.PASSWORD_HASHERS = ["tests.fast_hasher.QuickArgon2", *settings.PASSWORD_HASHERS[1:]]
 
 
 @pytest.fixture

@@ -1,10 +1,10 @@
-"""Two grids over the residents of `tests.roll`."""
+"""Two grids over the residents of `tests.sample_residents`."""
 
 from __future__ import annotations
 
 from mulin.core.places.grids import normalize_grid_name
 from mulin.core.places.models import Grid, GridPlace, Place
-from tests.roll import Roll
+from tests.sample_residents import Roll
 
 
 def add_grid(community: Place, name: str, *places: Place, **more: str) -> Grid:

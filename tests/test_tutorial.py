@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.migrated import ROOT, furnish
+from tests.schema_dump import ROOT, furnish
 
 PAGE = (ROOT / "docs" / "tutorial.md").read_text(encoding="utf-8")
 

@@ -1,7 +1,7 @@
 """Write the empty, migrated SQLite database that a new demo starts from: `python tools/dump_tables.py`.
 
 The file never becomes wrong, because `migrate` adds whatever is newer. Write it again when that takes long,
-then run tests/project/demo/test_tables.py with MULIN_SOAK=1.
+then run tests/project/demo/test_schema_dump.py with MULIN_SOAK=1.
 """
 
 from __future__ import annotations

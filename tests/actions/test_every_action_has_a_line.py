@@ -9,8 +9,8 @@ from functools import cache
 from importlib import import_module
 from pathlib import Path
 
-from tests.actions.lines import Action, Open, Step
-from tests.actions.scene import name_of
+from tests.actions.permission_lines import Action, Open, Step
+from tests.actions.scenarios import name_of
 
 ROOT = Path(__file__).parents[2]
 ONLY_RUN_BY_THE_OPERATOR = ("mulin.project.bench.", "mulin.project.demo.")
@@ -55,7 +55,7 @@ def lines() -> list[tuple[Action, str | Open | Step]]:
 def test_every_action_has_a_line() -> None:
     missing = sorted(actions_in_source() - {name_of(action) for action, _line in lines()})
     assert not missing, (
-        "Give each of these a line in the test_action_permissions.py of its package (see tests/actions/lines.py): "
+        "Give each of these a line in the test_action_permissions.py of its package (see tests/actions/permission_lines.py): "
         "in the table of a scenario that calls it with `s.do`, or, if it checks nothing, in UNCHECKED.\n"
         + "\n".join(missing)
     )

@@ -5,7 +5,7 @@ from django.db import connection
 
 from mulin.core.db.lookups import Below
 from mulin.core.places.models import Kind, Place
-from tests.core.nouns import build
+from tests.core.street_setup import build
 
 pytestmark = pytest.mark.django_db
 

@@ -14,7 +14,7 @@ from mulin.apps.election.rules.state import BallotFigures, ElectionState, Notice
 from mulin.core.meetings.actions.procedures import create_procedure_version
 from mulin.core.refusals import Refusal
 from mulin.engines import tally
-from tests.core.nouns import NOW, TODAY
+from tests.core.street_setup import NOW, TODAY
 from tests.laws.rule import NOT_CHECKED, Rule
 from tests.world import build
 

@@ -13,8 +13,8 @@ from mulin.core.groups.office_holders import list_serving_members
 from mulin.core.records.models import Thread
 from mulin.core.refusals import Refusal
 from mulin.portal.public_pages import get_thread_link
-from tests.apps.governance.bodies import ACTING, Sitting, person, supervisor
-from tests.core.nouns import TODAY, build, later
+from tests.apps.governance.meeting_setup import ACTING, Sitting, person, supervisor
+from tests.core.street_setup import TODAY, build, later
 from tests.laws.rule import Rule
 
 

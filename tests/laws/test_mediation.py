@@ -10,7 +10,7 @@ import pytest
 from mulin.apps.mediation.rules import MediationState, apply_mediation_entry
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
-from tests.core.nouns import NOW, TODAY
+from tests.core.street_setup import NOW, TODAY
 from tests.laws.rule import Rule
 
 BOTH, ONE = frozenset({1, 2}), frozenset({1})

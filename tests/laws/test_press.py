@@ -13,7 +13,7 @@ from mulin.apps.press.models import Permit
 from mulin.core.records import tasks
 from mulin.core.refusals import Refusal
 from tests.apps.press.test_issues import SAID, begun, laid, published
-from tests.apps.press.test_taking_out import on_paper, printed
+from tests.apps.press.test_redaction import on_paper, printed
 from tests.browsers import signed_in
 from tests.laws.rule import NOT_CHECKED, Rule
 from tests.world import NOON, World, build, later

@@ -24,7 +24,7 @@ from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
 from tests.laws.rule import Rule
-from tests.laws.test_keeping import may_set
+from tests.laws.test_retention import may_set
 from tests.world import NOON, World, build, later
 
 pytestmark = pytest.mark.django_db

@@ -19,7 +19,7 @@ from pytest_django.live_server_helper import LiveServer
 
 from tests.pages import samples
 from tests.pages.checks import AXE
-from tests.pages.phones import CONTEXT
+from tests.pages.offline_phone import CONTEXT
 from tests.snapshot import Snapshot, taken
 
 # The whole browser works too, but it draws toolbars that nobody sees: five seconds more at each start.
@@ -53,7 +53,7 @@ def browser_type_launch_args() -> Iterator[dict[str, object]]:
 
 @pytest.fixture(autouse=True)
 def _quick_passwords(settings: Any) -> None:
-    settings.PASSWORD_HASHERS = ["tests.quick.QuickArgon2", *settings.PASSWORD_HASHERS[1:]]
+    settings.PASSWORD_HASHERS = ["tests.fast_hasher.QuickArgon2", *settings.PASSWORD_HASHERS[1:]]
 
 
 @pytest.fixture(autouse=True)

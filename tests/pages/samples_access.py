@@ -17,7 +17,7 @@ from mulin.core.people.models import DataRequest, Person
 from mulin.core.places.models import Place
 from mulin.core.records.models import Appraisal
 from tests import world
-from tests.core.access.signing import sign_in
+from tests.core.access.sign_in_steps import sign_in
 from tests.pages.samples import not_a_page, page
 
 PASSWORD = "桂花开了满院香 2026"

@@ -15,7 +15,7 @@ from mulin.core.groups.models import Group
 from mulin.core.meetings.models import Invitation
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from tests.apps.deliberation import story
+from tests.apps.deliberation import parking_story
 from tests.pages.samples import not_a_page, page, world
 
 NUMBERS: dict[str, str] = {}  # of the story, each time the rows are made anew
@@ -24,17 +24,17 @@ NUMBERS: dict[str, str] = {}  # of the story, each time the rows are made anew
 @world
 def the_parking() -> None:
     start = timezone.now().replace(hour=11, minute=0) - timedelta(days=20)
-    told = story.begin(
+    told = parking_story.begin(
         place=Place.objects.get(path="BG/GH/"),
         committee=Group.objects.get(key="GH:committee"),
         unit=Group.objects.get(key="GH:property"),
         start=start,
     )
-    story.talk(told, Person.objects.get(name="王桂芳"))
-    story.council(told)
-    story.debate(told)
-    story.owe(told, (start + timedelta(days=30)).date())
-    story.hang(told, timezone.now())
+    parking_story.talk(told, Person.objects.get(name="王桂芳"))
+    parking_story.council(told)
+    parking_story.debate(told)
+    parking_story.owe(told, (start + timedelta(days=30)).date())
+    parking_story.hang(told, timezone.now())
     for name in ("老周", "小吴"):
         actions.object_to_resolution(
             number=told.waiting,
@@ -85,7 +85,7 @@ page("deliberation:object", of("waiting"))
 page("deliberation:object", of("waiting"), sign_in=meetings.as_secretary, desk=True)
 page(
     "deliberation:count",
-    lambda: {"number": NUMBERS["council"], "motion": Motion.objects.get(text=story.MOTION).uuid},
+    lambda: {"number": NUMBERS["council"], "motion": Motion.objects.get(text=parking_story.MOTION).uuid},
     sign_in=meetings.as_secretary,
     desk=True,
 )

@@ -16,7 +16,7 @@ from mulin.project.district.street import offers
 from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_access import as_steward
 from tests.pages.samples_voice import as_office
-from tests.project.district.cards import card_file
+from tests.project.district.method_cards import card_file
 from tests.project.district.mock_streets import MockStreet
 
 

@@ -14,14 +14,14 @@ from mulin.apps.press.queries.street_signs import SignPosition
 from mulin.core.gate import SYSTEM
 from mulin.core.places import walking_network
 from mulin.core.places.models import Facility, Place
-from tests import town
+from tests import street_map
 from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_voice import as_office, as_worker
 
 
 @world
 def a_sign_that_is_wrong() -> None:
-    home, now, at = Place.objects.get(path="BG/GH/"), timezone.now(), town.at(700)
+    home, now, at = Place.objects.get(path="BG/GH/"), timezone.now(), street_map.at(700)
     spot = SignPosition(at["lon_e7"], at["lat_e7"], 90)
     planned = street_signs.plan_street_sign(
         place=home, kind="post", name="三幢门口", spot=spot, needs=["market", "clinic"], by=SYSTEM, now=now

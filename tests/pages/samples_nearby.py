@@ -23,7 +23,7 @@ from mulin.core.gate import ANONYMOUS, SYSTEM
 from mulin.core.people import search
 from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Facility, Place, Survey, WayEdit
-from tests import town
+from tests import street_map
 from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_voice import as_office, as_worker
 
@@ -31,11 +31,11 @@ from tests.pages.samples_voice import as_office, as_worker
 @world
 def ways_and_facilities() -> None:
     home, now = Place.objects.get(path="BG/GH/"), timezone.now()
-    town.build(home)
+    street_map.build(home)
     ways = Survey.objects.latest("pk").data
     MapFile.objects.create(place_path="BG/", name="OpenStreetMap，map.osm", state="ready", data=ways, added_at=now)
     Place.objects.create(kind="building", code="77", parent=home, path=f"{home.path}77/", name="77幢", name_key="77幢")
-    spot = town.at(700, 20).values()
+    spot = street_map.at(700, 20).values()
     found = {"facilities": [["node/1", "bus", "桂花路口", *spot]], "buildings": [["77幢", home.name, *spot]]}
     in_use = {"survey": Survey.objects.latest("pk"), "features": json.dumps(found), "state": "ready", "data": ways}
     MapFile.objects.create(place_path="BG/", name="OpenStreetMap，街道.osm", added_at=now, **in_use)
@@ -46,7 +46,13 @@ def ways_and_facilities() -> None:
     add_facility_photo(facility=market, data=photo.getvalue(), caption="正门", by=SYSTEM, now=now)
     report_facility_error(facility=market, what="hours", words="中午关着门", by=ANONYMOUS, now=now)
     add_map_correction(
-        kind="gate", points=[(town.LON, town.LAT)], place_path=home.path, source="看过", name="西门", by=SYSTEM, now=now
+        kind="gate",
+        points=[(street_map.LON, street_map.LAT)],
+        place_path=home.path,
+        source="看过",
+        name="西门",
+        by=SYSTEM,
+        now=now,
     )
     add_home_service(
         place=home,
@@ -73,7 +79,7 @@ def a_study() -> None:
     study = siting.request_siting_study(asked=SitingQuestion("clinic"), place=place, by=SYSTEM, now=now)
     siting.compute_study(number=study.thread.number, now=now)
     siting.request_siting_study(asked=SitingQuestion("clinic", 2), place=place, by=SYSTEM, now=now)
-    spot = town.at(450)
+    spot = street_map.at(450)
     asked = RoomPlanQuestion(
         5000, (spot["lon_e7"], spot["lat_e7"]), tuple((code, WANTED) for code in ROOMS), "adult", source="问卷"
     )

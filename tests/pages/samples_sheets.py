@@ -18,7 +18,7 @@ from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records.days import to_local_date
-from tests.apps.sheets.desks import build_sheet
+from tests.apps.sheets.form_filling import build_sheet
 from tests.pages.samples import page
 from tests.pages.samples_voice import as_office, as_worker
 

@@ -16,7 +16,7 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records import money
 from mulin.core.records.days import to_local_date
-from tests.apps.culture.classes import NAMES, Class, neighbours, room
+from tests.apps.culture.activity_setup import NAMES, Class, neighbours, room
 from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_voice import as_office
 

@@ -13,7 +13,7 @@ from mulin.apps.mediation.models import Case
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from tests.apps.governance.bodies import Sitting, person, supervisor
+from tests.apps.governance.meeting_setup import Sitting, person, supervisor
 from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_voice import as_office
 

@@ -16,7 +16,7 @@ from mulin.core.groups.models import Group
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from tests.apps.election.polls import Poll
+from tests.apps.election.election_setup import Poll
 from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_voice import as_office
 

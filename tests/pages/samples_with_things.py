@@ -18,7 +18,7 @@ from mulin.core.groups.models import Group
 from mulin.core.notifications.models import Setback
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from tests.apps.sharing.shelves import facility
+from tests.apps.sharing.station_setup import facility
 from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_access import _person, as_resident
 from tests.pages.samples_voice import as_worker

@@ -13,7 +13,7 @@ from pytest_django.live_server_helper import LiveServer
 
 from mulin.apps.diary.models import DiaryEntry
 from tests import world as street
-from tests.pages.phones import Phone, all_sent, change, cut_off, drafts, owner, write
+from tests.pages.offline_phone import Phone, all_sent, change, cut_off, drafts, owner, write
 
 
 @pytest.fixture

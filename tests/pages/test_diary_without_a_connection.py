@@ -13,7 +13,7 @@ from pytest_django.live_server_helper import LiveServer
 
 from mulin.apps.diary.models import DiaryEntry
 from tests import world as street
-from tests.pages.phones import HOME, Phone, all_sent, cut_off, drafts, owner, until, write, write_online
+from tests.pages.offline_phone import HOME, Phone, all_sent, cut_off, drafts, owner, until, write, write_online
 
 
 @pytest.fixture

@@ -12,9 +12,9 @@ from pytest_django.live_server_helper import LiveServer
 
 from mulin.apps.election.models import Sheet
 from mulin.core.records import checks
-from tests.apps.election.polls import CREW, Poll
+from tests.apps.election.election_setup import CREW, Poll
 from tests.browsers import signed_in
-from tests.pages.phones import CONTEXT, cut_off
+from tests.pages.offline_phone import CONTEXT, cut_off
 from tests.world import build
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]

@@ -10,7 +10,7 @@ from pytest_django.live_server_helper import LiveServer
 
 from tests.pages import samples
 from tests.pages.checks import AXE, check_page
-from tests.pages.phones import CONTEXT
+from tests.pages.offline_phone import CONTEXT
 
 pytestmark = pytest.mark.browser
 

@@ -7,7 +7,7 @@ from playwright.sync_api import Page
 
 from mulin.apps.diary.models import DiaryEntry
 from mulin.apps.voice.models import Voice
-from tests.pages.phones import Phone, cut_off, until
+from tests.pages.offline_phone import Phone, cut_off, until
 from tests.pages.test_diary_without_a_connection import phone, town
 from tests.world import photo
 

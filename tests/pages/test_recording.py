@@ -19,7 +19,7 @@ from mulin.core.records import checks
 from mulin.core.records.days import to_local_date
 from tests import world as street
 from tests.apps.voice.test_recordings import list_files, run_jobs
-from tests.pages.phones import Phone, cut_off, until
+from tests.pages.offline_phone import Phone, cut_off, until
 from tests.sounds import wav
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]

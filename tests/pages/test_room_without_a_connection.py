@@ -15,8 +15,8 @@ from mulin.apps.deliberation.models import Motion, Remark
 from mulin.apps.voice.models import Voice
 from mulin.core.meetings.models import AgendaItem, Attendance
 from mulin.core.records import checks
-from tests.apps.deliberation.evenings import NAMES, Evening, begin
-from tests.pages.phones import Phone, cut_off
+from tests.apps.deliberation.meeting_setup import NAMES, Evening, begin
+from tests.pages.offline_phone import Phone, cut_off
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 

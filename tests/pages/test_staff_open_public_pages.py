@@ -10,7 +10,7 @@ from django.test import Client
 
 from mulin.core import gate
 from mulin.core.places.models import Place
-from tests.core.nouns import client, viewer
+from tests.core.street_setup import client, viewer
 from tests.pages import samples
 
 pytestmark = [pytest.mark.full, pytest.mark.django_db(transaction=True)]

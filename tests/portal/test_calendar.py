@@ -14,7 +14,7 @@ from mulin.core.meetings.actions import call_meeting, cancel_meeting, create_mee
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import CalendarDay
 from tests.apps.deliberation.conftest import story as story  # noqa: PLC0414 - a fixture
-from tests.apps.deliberation.story import Story
+from tests.apps.deliberation.parking_story import Story
 from tests.browsers import signed_in
 
 pytestmark = pytest.mark.django_db

@@ -31,13 +31,13 @@ from mulin.core.records.indicator_definitions import Aggregation, Observation, s
 from mulin.core.records.models import Measured, Thread
 from mulin.core.refusals import Refusal
 from mulin.project import nightly, verifying
-from tests import town
+from tests import street_map
 from tests.apps.care.town import person
 from tests.apps.surveys.surveys import codes, homes
 from tests.apps.voice.test_rates import Street
 from tests.browsers import signed_in
 from tests.engines.typeset.pdf_text import text_of
-from tests.portal import recount
+from tests.portal import indicator_recount
 from tests.queries import no_query_per_row
 from tests.world import NOON, World, build, later
 
@@ -136,7 +136,7 @@ def look_after(world: World, everybody: list[Person], chance: random.Random) -> 
 
 def gather(world: World, everybody: list[Person], chance: random.Random) -> None:
     for n, (metres, days) in enumerate(((100, 3), (1300, -100), (1300, 40))):
-        room = Facility.objects.create(need="room", place_path="BG/GH/", starts_on=MARCH, **town.at(metres))
+        room = Facility.objects.create(need="room", place_path="BG/GH/", starts_on=MARCH, **street_map.at(metres))
         thread = Thread.objects.order_by("pk")[n]
         row = Activity.objects.create(
             thread=thread, place=world.gh, place_path="BG/GH/", places=5, closes_at=later(days=days)
@@ -172,9 +172,9 @@ def ask(world: World) -> None:
 
 def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_wall(world: World) -> None:
     chance = random.Random(1)  # noqa: S311
-    town.survey()
+    street_map.survey()
     for code, metres in (("1", 150), ("2", 1200)):
-        town.house(world.gh, code, metres)
+        street_map.house(world.gh, code, metres)
     everybody = [person(world, f"邻{n}", "12"[n % 2], "YX" if n % 3 == 0 else "GH") for n in range(60)]
     Person.objects.filter(pk__in=[one.pk for one in everybody[::2]]).update(birth_year=1951)
     Person.objects.filter(pk=everybody[1].pk).update(left_on=date(2026, 3, 20))
@@ -183,8 +183,8 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
         part(world, everybody, chance)
     ask(world)
     keep()
-    again = recount.Recount(MARCH).sums
-    assert recount.of(Measured.objects.all()) == again
+    again = indicator_recount.Recount(MARCH).sums
+    assert indicator_recount.of(Measured.objects.all()) == again
     every = indicator_definitions.list_indicators_in_force(MARCH)
     assert [one.key for one in every if not 0 < again[one.key, "BG/"][0] < again[one.key, "BG/"][1]] == []
 

@@ -17,7 +17,7 @@ from django.utils import timezone
 
 from mulin.apps.voice.actions import unit_actions
 from mulin.apps.voice.models import Commitment, Voice
-from tests.apps.voice.test_main_job import heard, opened
+from tests.apps.voice.test_matter_workflow import heard, opened
 from tests.browsers import signed_in
 from tests.staff_pages import read_rows
 from tests.world import World, build, later, photo

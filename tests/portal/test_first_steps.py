@@ -19,7 +19,7 @@ from mulin.core.people.actions import add_person
 from mulin.core.places.actions import add_place
 from mulin.portal.first_steps.offer import BY_PAGE
 from tests.access.test_pages import read_expected
-from tests.core.access.signing import sign_in
+from tests.core.access.sign_in_steps import sign_in
 
 pytestmark = pytest.mark.django_db
 

@@ -25,10 +25,10 @@ from mulin.core.places.models import Grid, Place
 from mulin.core.places.removal import delete_unused_places
 from mulin.core.records.days import to_local_date
 from mulin.portal.todo.rows import list_task_items
-from tests.core.nouns import client
+from tests.core.street_setup import client
 from tests.grids import build_grids
 from tests.queries import no_query_per_row
-from tests.roll import Roll, build_roll
+from tests.sample_residents import Roll, build_roll
 from tests.staff_pages import read_rows
 from tests.world import World, build
 

@@ -23,9 +23,9 @@ from mulin.core.practices.actions import switch_feature
 from mulin.core.publications.group_posts import shorten_text
 from mulin.core.records.days import to_local_date
 from mulin.core.records.qr_reading import read_qr_codes
-from tests.apps.culture.classes import Class, neighbours
-from tests.apps.deliberation import story as parking
-from tests.apps.press.test_writing import NOON, begun, out
+from tests.apps.culture.activity_setup import Class, neighbours
+from tests.apps.deliberation import parking_story as parking
+from tests.apps.press.test_articles import NOON, begun, out
 from tests.browsers import signed_in
 from tests.world import World, build, photo
 

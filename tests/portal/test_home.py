@@ -18,7 +18,7 @@ from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.core.records import checks
 from mulin.core.records.models import Attachment
 from mulin.portal.home_outcomes import count_recent_verdicts
-from tests.apps.voice.test_main_job import delivered, heard, holder_of, opened
+from tests.apps.voice.test_matter_workflow import delivered, heard, holder_of, opened
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
 from tests.world import World, build, later

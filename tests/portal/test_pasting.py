@@ -23,7 +23,7 @@ from mulin.core.places.normalization import build_name_key
 from mulin.core.records import checks
 from mulin.core.records.days import ZONE
 from mulin.core.records.models import Attachment, Sealed
-from tests.apps.culture.classes import Class
+from tests.apps.culture.activity_setup import Class
 from tests.browsers import signed_in
 from tests.world import World, build, photo
 

@@ -29,7 +29,7 @@ from mulin.portal.navigation import build_staff_menu
 from mulin.portal.search.sources import FOR_ALL, FOR_STAFF
 from mulin.project.create_admin import create_or_reset_admin
 from tests import world
-from tests.core.access.signing import sign_in
+from tests.core.access.sign_in_steps import sign_in
 from tests.queries import statements
 
 pytestmark = pytest.mark.django_db

@@ -19,7 +19,7 @@ from mulin.core.people import actions
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records.days import to_local_date
-from tests.core.nouns import NOW, Street, build, client
+from tests.core.street_setup import NOW, Street, build, client
 from tests.queries import no_query_per_row
 from tests.staff_pages import read_filled_button, read_rows
 

@@ -22,7 +22,7 @@ from mulin.core.places.models import Place
 from mulin.core.records import tasks
 from mulin.core.records.days import start_of_day
 from tests.apps.surveys import surveys
-from tests.apps.voice.test_main_job import heard, opened
+from tests.apps.voice.test_matter_workflow import heard, opened
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
 from tests.world import NOON, build, later

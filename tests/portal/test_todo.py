@@ -15,7 +15,7 @@ from django.utils import timezone
 from mulin.apps.voice.actions import linking, unit_actions
 from mulin.core.access.models import Look
 from tests.apps.care.town import arranged, helps, needs, paired, person, visited
-from tests.apps.voice.test_main_job import delivered, heard, opened
+from tests.apps.voice.test_matter_workflow import delivered, heard, opened
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
 from tests.world import World, build, later

@@ -15,7 +15,7 @@ from django.utils import timezone
 
 from mulin.project.backup import creation
 from mulin.project.backup.backup_folder import BackupFolder, BackupRetention
-from tests import migrated
+from tests import schema_dump
 from tests.cluster import empty_database
 from tests.project.homes import SAID, SECOND, Home, new_home, settle
 
@@ -140,7 +140,7 @@ def test_a_disk_that_is_full_is_named_and_nothing_half_stays(tmp_path: Path) -> 
         without_room(home, "restore", str(shelf.root), "--to-home", str(home.folder))
         assert not list(home.folder.iterdir())
     with new_home(tmp_path / "old") as home:
-        migrated.furnish(home.folder, home.url)
+        schema_dump.furnish(home.folder, home.url)
         without_room(home, "backup", "--to", str(shelf.root))
     assert not list(shelf.root.rglob(".making-*"))
     assert len(shelf.list_complete_sets()) == 1
@@ -149,7 +149,7 @@ def test_a_disk_that_is_full_is_named_and_nothing_half_stays(tmp_path: Path) -> 
 def moved_at_last(places: list[tuple[str, str, str]], postgres_url: str, tmp_path: Path) -> None:
     """Cut a move off at each place in turn, then let one run through."""
     source = Home(tmp_path / "source")
-    migrated.furnish(source.folder)
+    schema_dump.furnish(source.folder)
     source.ask("from tests.project.homes import settle\nsettle()")
     with empty_database(postgres_url, f"cut_{tmp_path.name[:20]}") as url:
         words = ("move", "--to", url, "--schema", "street")

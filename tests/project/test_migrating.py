@@ -12,7 +12,7 @@ from urllib.parse import urlsplit, urlunsplit
 import psycopg
 import pytest
 
-from tests import migrated
+from tests import schema_dump
 
 pytestmark = pytest.mark.once  # they bring their own PostgreSQL
 
@@ -44,7 +44,7 @@ def mulin(home: Path, *words: str, **more: str) -> subprocess.CompletedProcess[s
 
 def test_the_application_writes_rows_and_can_do_nothing_else(two_roles: tuple[str, str], tmp_path: Path) -> None:
     owner, app = two_roles
-    migrated.furnish(tmp_path, owner)
+    schema_dump.furnish(tmp_path, owner)
     done = mulin(tmp_path, "migrate", DATABASE_URL=app, MULIN_MIGRATE_URL=owner)
     assert done.returncode == 0, done.stderr
     made = mulin(tmp_path, "steward", "周敏", "--street", "百果街道", "--code", "BG", DATABASE_URL=app)

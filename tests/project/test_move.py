@@ -12,7 +12,7 @@ import pytest
 
 from mulin.project.moving import copying, schemas
 from mulin.project.moving.target import replace_url_schema
-from tests import migrated
+from tests import schema_dump
 from tests.cluster import empty_database
 from tests.project.homes import SAID, Home
 
@@ -36,7 +36,7 @@ town.world.wang.consents.create(purpose="words", wording=wording, given_at=timez
 @pytest.fixture(scope="module")
 def source(tmp_path_factory: pytest.TempPathFactory, django_db_setup: object) -> Home:
     home = Home(tmp_path_factory.mktemp("source"))
-    migrated.furnish(home.folder)
+    schema_dump.furnish(home.folder)
     home.ask(FILL)
     return home
 

@@ -13,7 +13,7 @@ from mulin.core.exports.spreadsheets import build_csv
 from mulin.core.places.models import Place
 from mulin.project import cli
 from mulin.project.checking.environment import KNOWN_VARIABLES
-from tests.outside import ROOT
+from tests.child_processes import ROOT
 
 GUIDE = (ROOT / "docs/guide/operator.md").read_text(encoding="utf-8")
 COMMANDS = [shlex.split(line) for line in re.findall(r"deploy/run (?:@\w+ )?([a-z][^`#&\n]*)", GUIDE)]

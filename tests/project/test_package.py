@@ -17,9 +17,9 @@ from pathlib import Path
 import pytest
 
 from mulin import __version__
-from tests.outside import ROOT, environment
+from tests.child_processes import ROOT, environment
+from tests.live_server import PATIENCE, PRODUCTION, Server, free_port
 from tests.project.homes import settle
-from tests.served import PATIENCE, PRODUCTION, Server, free_port
 
 pytestmark = pytest.mark.once
 PIP = [sys.executable, "-m", "pip", "--disable-pip-version-check", "--quiet"]

@@ -20,7 +20,7 @@ from django_otp.oath import TOTP
 
 from mulin.core.jobs.running import run_next_job
 from mulin.project import cli
-from tests.trust.walking import Form, Page, shape
+from tests.trust.crawler import Form, Page, shape
 
 pytestmark = [pytest.mark.django_db, pytest.mark.full, pytest.mark.usefixtures("_unset_paper")]
 

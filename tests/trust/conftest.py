@@ -11,7 +11,7 @@ from django.db import connections, transaction
 from pytest_django.plugin import DjangoDbBlocker
 
 from tests.snapshot import Snapshot, taken
-from tests.trust.walking import Ground
+from tests.trust.crawler import Ground
 
 
 @pytest.fixture(scope="session")
@@ -26,7 +26,9 @@ def walked(django_db_setup: Snapshot, tmp_path_factory: pytest.TempPathFactory) 
         else:
             with pytest.MonkeyPatch.context() as patch:
                 patch.setattr(settings, "MEDIA_ROOT", tmp_path_factory.mktemp("ground"))
-                patch.setattr(settings, "PASSWORD_HASHERS", ["tests.quick.QuickArgon2", *settings.PASSWORD_HASHERS[1:]])
+                patch.setattr(
+                    settings, "PASSWORD_HASHERS", ["tests.fast_hasher.QuickArgon2", *settings.PASSWORD_HASHERS[1:]]
+                )
                 made.append((Ground(settings.MEDIA_ROOT), taken()))
         return made[0][0]
 

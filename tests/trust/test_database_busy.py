@@ -21,7 +21,7 @@ from mulin.core.records import checks
 from mulin.portal import errors
 from tests.apps.voice.open311.conftest import INSIDE, outlined, token
 from tests.browsers import signed_in
-from tests.trust.walking import checksums
+from tests.trust.crawler import checksums
 from tests.world import World, photo
 
 pytestmark = pytest.mark.django_db(transaction=True)

@@ -17,7 +17,7 @@ from urllib.parse import parse_qs, urlsplit
 import psycopg
 import pytest
 
-from tests import migrated
+from tests import schema_dump
 from tests.cluster import _other_user, binaries, cluster
 from tests.trust.servers import ROOT, Answer, Visit, server
 
@@ -147,7 +147,7 @@ def knocked(times: int) -> None:
             )
             return done.stdout.strip()
 
-        migrated.furnish(Path(env["MULIN_HOME"]), url)
+        schema_dump.furnish(Path(env["MULIN_HOME"]), url)
         community = run(PREPARE)
         with server(env, threads=6) as visit:
             people = Neighbours(visit.port, community)

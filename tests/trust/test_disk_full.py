@@ -23,7 +23,7 @@ from mulin.core.records import attachments, checks
 from mulin.core.records.models import Attachment, Sealed
 from mulin.core.records.writing import write_to_register
 from mulin.portal import errors
-from tests.trust.walking import checksums
+from tests.trust.crawler import checksums
 from tests.world import NOON, build, photo
 
 CHANCE = random.Random(3)  # noqa: S311

@@ -25,7 +25,7 @@ from mulin.core.records import checks
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
-from tests.trust.walking import Form, Ground, filled, send
+from tests.trust.crawler import Form, Ground, filled, send
 from tests.world import World, build, photo
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -42,7 +42,7 @@ TOLD_APART_BY = {"notifications_notification": ["number"], "election_voter": ["p
 
 @pytest.fixture
 def ground(transactional_db: None, walked: Callable[[], Ground], settings: object) -> Iterator[Ground]:
-    settings.PASSWORD_HASHERS = ["tests.quick.QuickArgon2"]  # type: ignore[attr-defined]
+    settings.PASSWORD_HASHERS = ["tests.fast_hasher.QuickArgon2"]  # type: ignore[attr-defined]
     stands = walked()
     shutil.copytree(stands.files, settings.MEDIA_ROOT, dirs_exist_ok=True)  # type: ignore[attr-defined]
     yield stands

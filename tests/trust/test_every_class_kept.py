@@ -15,7 +15,7 @@ from django.utils import timezone
 from mulin.core.access.actions import seal_pending_access_log
 from mulin.core.records import checks, retention
 from mulin.core.records.retention import RetentionCategory
-from tests.trust.walking import SOAK, WALK, Ground
+from tests.trust.crawler import SOAK, WALK, Ground
 
 pytestmark = [pytest.mark.django_db, WALK]
 YEARS = timedelta(days=40_000)

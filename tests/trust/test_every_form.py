@@ -23,14 +23,14 @@ from mulin.core.people.models import Person
 from mulin.portal.errors import SECRET_NAMES
 from tests.pages.samples_voice import NUMBERS
 from tests.project.test_who_sees_what import ALL, address, admission
-from tests.trust.walking import SOAK, TYPED, WALK, Cookies, Form, Ground, browser, checksums, filled, send, shape
+from tests.trust.crawler import SOAK, TYPED, WALK, Cookies, Form, Ground, browser, checksums, filled, send, shape
 
 pytestmark = [pytest.mark.django_db, WALK]
 
 
 @pytest.fixture(autouse=True)
 def _quick_passwords(settings: Any) -> None:
-    settings.PASSWORD_HASHERS = ["tests.quick.QuickArgon2", *settings.PASSWORD_HASHERS[1:]]
+    settings.PASSWORD_HASHERS = ["tests.fast_hasher.QuickArgon2", *settings.PASSWORD_HASHERS[1:]]
 
 
 EXTENSION_B = "𠮷𣑊𠀀"

@@ -13,7 +13,7 @@ from django.test import Client
 from django.urls import get_resolver, resolve
 
 from tests.pages import samples
-from tests.trust.walking import WALK, WRITTEN_BY_READING, Ground, is_html
+from tests.trust.crawler import WALK, WRITTEN_BY_READING, Ground, is_html
 
 pytestmark = [pytest.mark.django_db, WALK]
 

@@ -44,8 +44,8 @@ from mulin.core.records.writing import load_thread_entries
 from tests.browsers import signed_in
 from tests.pages.samples_voice import NUMBERS
 from tests.project.test_who_sees_what import ALL, address
+from tests.trust.crawler import SOAK, WALK, WRITTEN_BY_READING, Ground, checksums, shape
 from tests.trust.private_columns import MARKS, ONLY, OPEN, PHONES, PRIVATE
-from tests.trust.walking import SOAK, WALK, WRITTEN_BY_READING, Ground, checksums, shape
 
 pytestmark = pytest.mark.django_db
 

@@ -31,7 +31,7 @@ from mulin.core.records import attachments, checks, retention_job
 from mulin.portal import context_processors, errors
 from mulin.project.serving import worker
 from mulin.project.settings import build_database_settings
-from tests.core.jobs import rows
+from tests.core.jobs import counting_job
 from tests.sounds import upload, wav
 from tests.trust.outages import lose_commit, make_read_only, refused, standby
 from tests.trust.test_database_busy import carried
@@ -239,8 +239,8 @@ def test_a_list_of_hosts_does_not_wait_long_for_a_silent_machine() -> None:
 @pytest.mark.parametrize("stored", [True, False])
 @pytest.mark.parametrize("nth", [1, 2, 4], ids=["taking", "first step", "last step"])
 def test_a_job_does_each_step_once_whichever_commit_is_lost(nth: int, *, stored: bool) -> None:
-    rows.know()
-    rows.ask()
+    counting_job.know()
+    counting_job.ask()
     with lose_commit(nth, stored=stored) as commits:
         try:
             run_next_job(timezone.now)
@@ -248,15 +248,15 @@ def test_a_job_does_each_step_once_whichever_commit_is_lost(nth: int, *, stored:
             assert errors.is_transient_error(fault)  # noqa: PT017 - only the lost taking comes through
     assert commits.seen == nth
     run_next_job(lambda: timezone.now() + timedelta(minutes=3))
-    assert (Job.objects.get().state, rows.counted()) == (State.DONE, [1] * 9)
+    assert (Job.objects.get().state, counting_job.counted()) == (State.DONE, [1] * 9)
 
 
 @pytest.mark.parametrize("outage", [refused, standby])
 def test_the_worker_and_the_tick_go_on_after_an_outage(
     outage: Callable[[], Any], monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
-    rows.know()
-    rows.ask(3)
+    counting_job.know()
+    counting_job.ask(3)
     trouble, rests = outage(), count(1)
 
     class Rests(threading.Event):
@@ -270,9 +270,9 @@ def test_the_worker_and_the_tick_go_on_after_an_outage(
             return self.is_set()
 
     monkeypatch.setattr(worker, "MINUTE", 0)
-    monkeypatch.setattr(worker, "run_minute_tick", lambda _now: rows.count(100))
+    monkeypatch.setattr(worker, "run_minute_tick", lambda _now: counting_job.count(100))
     monkeypatch.setattr(worker.signal, "setitimer", lambda *_: None)
     trouble.__enter__()
     worker.run_worker_loop(Rests())
     assert "the tick failed" in caplog.messages
-    assert (Job.objects.get().state, rows.counted()) == (State.DONE, [1, 1, 1, 1])
+    assert (Job.objects.get().state, counting_job.counted()) == (State.DONE, [1, 1, 1, 1])

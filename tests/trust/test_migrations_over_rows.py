@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from django.db.migrations.loader import MigrationLoader
 
-from tests import migrated
+from tests import schema_dump
 from tests.project.homes import new_home
 
 BACK_AND_FORTH = """
@@ -45,7 +45,7 @@ pytestmark = pytest.mark.django_db
 def back_and_forth(stay: list[tuple[str, str]], folder: Path) -> int:
     """Undo what comes after these migrations in their apps, and do it again; gives how many that were."""
     with new_home(folder) as home:
-        migrated.furnish(home.folder, home.url)
+        schema_dump.furnish(home.folder, home.url)
         steps, tables, findings, missing = json.loads(home.ask(f"STAY = {stay}{BACK_AND_FORTH}").splitlines()[-1])
     assert not {name: numbers for name, numbers in tables.items() if len(set(numbers)) > 1}
     assert sum(numbers[0] > 0 for numbers in tables.values()) >= 20, "an empty database proves nothing"
@@ -55,7 +55,7 @@ def back_and_forth(stay: list[tuple[str, str]], folder: Path) -> int:
 
 def test_new_migrations_are_undone_and_done_again_over_rows(tmp_path: Path) -> None:
     """Those that the demo's dump does not hold yet, and the last one of `access`. The others cannot change."""
-    dumped = sorted(re.findall(r"""migrations" VALUES \(\d+, '(\w+)', '(\w+)'""", migrated.DUMP.read_text("utf-8")))
+    dumped = sorted(re.findall(r"""migrations" VALUES \(\d+, '(\w+)', '(\w+)'""", schema_dump.DUMP.read_text("utf-8")))
     dumped.remove(max(step for step in dumped if step[0] == "access"))
     assert back_and_forth([*dict(dumped).items()], tmp_path) > 0
 

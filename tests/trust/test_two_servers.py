@@ -14,7 +14,7 @@ from mulin.apps.voice.models import Voice
 from mulin.core.access.actions.passwords import TRIES
 from mulin.core.access.models import Login
 from mulin.core.records import checks
-from tests.outside import environment
+from tests.child_processes import environment
 from tests.trust.servers import Answer, Visit, server
 from tests.world import build
 

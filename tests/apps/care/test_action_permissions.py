@@ -30,8 +30,8 @@ from mulin.apps.care.views import pair_buttons
 from mulin.core.access.actions import grant_role
 from mulin.core.access.models import Login
 from mulin.core.jobs.running import run_next_job
-from tests.actions.lines import Open, Step
-from tests.actions.scene import Scene, who_may
+from tests.actions.permission_lines import Open, Step
+from tests.actions.scenarios import Scene, who_may
 from tests.apps.care.town import YES, helps, needs, paired, person
 from tests.world import NOON, photo
 

@@ -13,7 +13,7 @@ from mulin.apps.care.queries.due import filter_overdue_pairs
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import arranged, helps, needs, news, paired, person, seen_by, tasks, visited
-from tests.calls import ring, waiting_for
+from tests.pending_notifications import ring, waiting_for
 from tests.world import NOON, World, later
 
 pytestmark = pytest.mark.django_db

@@ -10,7 +10,7 @@ from mulin.apps.care.rules.capacity import ReadyPair, list_pairs_within_capacity
 from mulin.apps.care.rules.due import compute_first_visit_due, compute_next_visit_due
 from mulin.core.people.models import Person
 from mulin.core.records.indicator_definitions import MonthRange
-from tests.figures import day, refusal_of
+from tests.boundary_values import day, refusal_of
 
 TODAY = day("2026-03-02")
 

@@ -15,7 +15,7 @@ from mulin.core.people.models import Person
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import needs, person, seen_by, tasks, visited
-from tests.portal.test_recorded_for_the_wrong_person import noted
+from tests.portal.test_wrong_person_corrections import noted
 from tests.world import World, later
 
 pytestmark = pytest.mark.django_db

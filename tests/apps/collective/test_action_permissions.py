@@ -19,7 +19,7 @@ from mulin.apps.collective.actions import (
 from mulin.apps.collective.actions.transaction import books_transaction
 from mulin.apps.collective.models import Asset, Books, Contract, Stake
 from mulin.core.records import money
-from tests.actions.scene import Scene, who_may
+from tests.actions.scenarios import Scene, who_may
 from tests.apps.collective.village import PAPER
 from tests.world import photo
 

@@ -23,8 +23,8 @@ from mulin.core.records import checks, money
 from mulin.core.records import tasks as records_tasks
 from mulin.core.refusals import Refusal
 from tests.apps.collective.village import PAPER, acting, day, file, sign
-from tests.apps.governance.bodies import Sitting, serve
-from tests.core.nouns import viewer
+from tests.apps.governance.meeting_setup import Sitting, serve
+from tests.core.street_setup import viewer
 from tests.world import photo
 
 verified = pytest.mark.usefixtures("_verified")

@@ -21,7 +21,7 @@ from mulin.core.records.models import Thread
 from mulin.core.refusals import Refusal
 from tests.apps.collective.village import Village, acting, day
 from tests.browsers import signed_in
-from tests.core.nouns import viewer
+from tests.core.street_setup import viewer
 
 verified = pytest.mark.usefixtures("_verified")
 # 80,000.03 yuan among 10, 7.5, 13 and 5 shares: 22,535.2197, 16,901.4148, 29,295.7856, 11,267.6099

@@ -26,7 +26,7 @@ from mulin.project.imports import history
 from mulin.project.imports.lists import IMPORT_TYPES, import_list
 from mulin.project.spreadsheet import read_spreadsheet
 from mulin.project.spreadsheet.fields import guess_column_mapping
-from tests.core.nouns import group
+from tests.core.street_setup import group
 
 PAPER = b"%PDF-1.4 %%EOF"
 ASSETS = """资产编号,资产名称,资产类别,面积（㎡）,原值（万元）,坐落,使用情况,保管人

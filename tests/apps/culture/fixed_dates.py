@@ -12,7 +12,7 @@ from mulin.apps.culture.models import Activity, Occasion
 from mulin.core.gate import SYSTEM
 from mulin.core.places.models import Facility
 from mulin.core.records import tasks
-from tests.figures import day, moment
+from tests.boundary_values import day, moment
 from tests.world import World
 
 NOW = "2027-03-01 07:00"

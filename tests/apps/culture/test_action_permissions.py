@@ -25,9 +25,9 @@ from mulin.apps.culture.rules import associations as associations_rules
 from mulin.core.gate import ANONYMOUS
 from mulin.core.groups.actions import appoint_to_office, create_group
 from mulin.core.records import money
-from tests.actions.lines import Open
-from tests.actions.scene import Scene, who_may
-from tests.apps.culture.classes import Class, at
+from tests.actions.permission_lines import Open
+from tests.actions.scenarios import Scene, who_may
+from tests.apps.culture.activity_setup import Class, at
 
 KEEPERS = "activity.run or leader"
 RUNNERS = "activity.run or leader or officer"

@@ -15,7 +15,7 @@ from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Proof
 from mulin.core.records.days import to_local_date
-from tests.apps.culture.classes import Class, at, neighbours, room
+from tests.apps.culture.activity_setup import Class, at, neighbours, room
 from tests.browsers import signed_in
 from tests.world import build
 

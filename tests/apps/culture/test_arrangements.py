@@ -21,9 +21,9 @@ from mulin.core.people.guests import GuestDetails
 from mulin.core.records import tasks as records_tasks
 from mulin.core.records.days import to_local_date
 from mulin.project.tick import run_minute_tick
-from tests.apps.culture.classes import Class, at, room
+from tests.apps.culture.activity_setup import Class, at, room
 from tests.browsers import signed_in
-from tests.calls import ring, waiting_for
+from tests.pending_notifications import ring, waiting_for
 from tests.queries import statements
 
 CLOSED = "“手机课”：活动室停用了。请先别去那里，社区定好地方再通知您。"

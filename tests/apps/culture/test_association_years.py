@@ -11,9 +11,9 @@ from mulin.apps.culture.rules import associations
 from mulin.core.groups.models import Membership
 from mulin.core.people.models import Person
 from mulin.core.records import money
-from tests.apps.culture.classes import neighbours
+from tests.apps.culture.activity_setup import neighbours
 from tests.apps.culture.fixed_dates import announce, due_days, record
-from tests.figures import day, moment, refusal_of
+from tests.boundary_values import day, moment, refusal_of
 from tests.world import World
 
 EDGES = ("2026-12-31 23:59", "2027-01-01 00:00", "2027-12-31 23:59", "2028-01-01 00:00")

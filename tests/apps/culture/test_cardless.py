@@ -25,7 +25,7 @@ from mulin.core.records import retention
 from mulin.core.records import tasks as records_tasks
 from mulin.core.records.checks import Finding
 from mulin.core.refusals import Refusal
-from tests.apps.culture.classes import NAMES, Class, at, neighbours, room
+from tests.apps.culture.activity_setup import NAMES, Class, at, neighbours, room
 from tests.browsers import signed_in
 
 WANG = {"name": "王桂芳", "door": "3幢201", "phone": "00000001001"}

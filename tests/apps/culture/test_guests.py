@@ -15,8 +15,8 @@ from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Merge, Person
 from mulin.core.records import checks, retention, tasks
 from mulin.project.tick import run_minute_tick
-from tests.apps.culture.classes import Class, at, neighbours
-from tests.apps.sharing.shelves import with_card
+from tests.apps.culture.activity_setup import Class, at, neighbours
+from tests.apps.sharing.station_setup import with_card
 from tests.browsers import signed_in
 
 PHONE = "13800001234"

@@ -10,7 +10,7 @@ import pytest
 from mulin.apps.culture.actions import lessons, recording_uploads
 from mulin.apps.culture.models import Upload
 from tests.apps.culture.fixed_dates import NOW, due_days
-from tests.figures import moment, refusal_of
+from tests.boundary_values import moment, refusal_of
 from tests.world import World
 
 GB = 1_073_741_824

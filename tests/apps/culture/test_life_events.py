@@ -14,7 +14,7 @@ from mulin.core.notifications.models import Notification
 from mulin.core.people.actions import merge_people, move_person, record_departure, undo_departure, unmerge_people
 from mulin.core.people.models import Merge, Proof
 from mulin.core.records import checks, tasks
-from tests.apps.culture.classes import Class, at, neighbours
+from tests.apps.culture.activity_setup import Class, at, neighbours
 from tests.browsers import signed_in
 
 

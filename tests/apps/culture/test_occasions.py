@@ -22,7 +22,7 @@ from mulin.core.records import checks, figures
 from mulin.core.records import tasks as records_tasks
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
-from tests.apps.culture.classes import Class, at, card, neighbours, room
+from tests.apps.culture.activity_setup import Class, at, card, neighbours, room
 from tests.world import build
 
 

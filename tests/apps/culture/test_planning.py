@@ -11,7 +11,7 @@ from mulin.apps.culture.models import Occasion
 from mulin.apps.culture.queries import activities
 from mulin.core.gate import SYSTEM
 from tests.apps.culture.fixed_dates import NOW, add_room, announce, on, when
-from tests.figures import day, moment, refusal_of
+from tests.boundary_values import day, moment, refusal_of
 from tests.world import World
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from mulin.apps.culture.rules.captions import convert_to_webvtt
-from tests.figures import refusal_of
+from tests.boundary_values import refusal_of
 
 CUE = "00:01.000 --> 00:02.000\n大家好\n"
 READ = "WEBVTT\n\n00:00:01.000 --> 00:00:02.000\n大家好\n"

@@ -11,7 +11,7 @@ from django.utils import timezone
 from mulin.apps.culture.actions import lottery
 from mulin.apps.culture.models import Association, SignUp
 from mulin.core.access.models import Look
-from tests.apps.culture.classes import Class, at, neighbours
+from tests.apps.culture.activity_setup import Class, at, neighbours
 from tests.apps.culture.test_activity_pages import with_card
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row

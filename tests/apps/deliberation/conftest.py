@@ -12,8 +12,8 @@ from django.utils import timezone
 from pytest_django.plugin import DjangoDbBlocker
 
 from tests import world
-from tests.apps.deliberation import story as telling
-from tests.apps.deliberation.story import Story
+from tests.apps.deliberation import parking_story as telling
+from tests.apps.deliberation.parking_story import Story
 
 
 @pytest.fixture(scope="module")

@@ -15,7 +15,7 @@ from mulin.core.access.actions.cards import get_or_create_resident_login
 from mulin.core.gate import Viewer
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.rules import ChannelCount
-from tests.actions.scene import Scene, who_may
+from tests.actions.scenarios import Scene, who_may
 from tests.apps.collective.village import Village
 
 CALLER = "meeting.call"

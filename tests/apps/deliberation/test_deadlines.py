@@ -11,8 +11,8 @@ from mulin.core.gate import SYSTEM
 from mulin.core.meetings import actions as meetings
 from mulin.core.records import tasks
 from mulin.core.refusals import Refusal
-from tests.apps.governance.bodies import Sitting
-from tests.core.nouns import NOW, build, later
+from tests.apps.governance.meeting_setup import Sitting
+from tests.core.street_setup import NOW, build, later
 
 pytestmark = pytest.mark.django_db
 

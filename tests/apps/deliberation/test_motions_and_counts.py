@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 from mulin.apps.deliberation.rules import vote_counts
 from mulin.core.meetings.rules import ChannelCount, MeetingPhase, Share
 from mulin.core.refusals import Refusal
-from tests.apps.deliberation.rooms import COUNCIL, OPENED, Rules, hand, seat
+from tests.apps.deliberation.room_states import COUNCIL, OPENED, Rules, hand, seat
 
 
 def refused(what: str):

@@ -8,7 +8,7 @@ from django.utils import timezone
 
 from mulin.apps.deliberation import news
 from mulin.core.publications.news import NewsPeriod
-from tests.apps.deliberation.story import Story
+from tests.apps.deliberation.parking_story import Story
 
 
 def test_a_meeting_is_told_with_what_came_of_it(story: Story) -> None:

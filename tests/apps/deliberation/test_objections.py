@@ -24,9 +24,9 @@ from mulin.core.people.models import Person
 from mulin.core.records import checks
 from mulin.core.records.day_corrections import correct_record_dates
 from mulin.core.refusals import Refusal
-from tests.apps.deliberation.followed import findings, tasks, told
-from tests.apps.deliberation.story import Story, hang
-from tests.apps.governance.bodies import Sitting
+from tests.apps.deliberation.meeting_outcomes import findings, tasks, told
+from tests.apps.deliberation.parking_story import Story, hang
+from tests.apps.governance.meeting_setup import Sitting
 from tests.browsers import signed_in
 
 pytestmark = pytest.mark.django_db

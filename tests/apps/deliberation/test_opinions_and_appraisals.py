@@ -1,7 +1,7 @@
 import pytest
 
 from mulin.core.refusals import Refusal
-from tests.apps.deliberation.rooms import Rules, seat
+from tests.apps.deliberation.room_states import Rules, seat
 
 
 def refused(what: str):

@@ -19,7 +19,7 @@ from mulin.core.gate import ANONYMOUS, SYSTEM
 from mulin.core.meetings.actions import create_meeting
 from mulin.core.meetings.models import Meeting
 from mulin.core.places.models import Place
-from tests.apps.deliberation.story import AGAINST, FOR, MOTION, PEOPLE, Story
+from tests.apps.deliberation.parking_story import AGAINST, FOR, MOTION, PEOPLE, Story
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
 

@@ -8,7 +8,7 @@ import pytest
 from django.test import Client
 from django.utils import timezone
 
-from tests.apps.deliberation.story import Story
+from tests.apps.deliberation.parking_story import Story
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
 from tests.staff_pages import read_filled_button, read_rows

@@ -11,7 +11,7 @@ from mulin.apps.deliberation.models import Appraisal, Duty
 from mulin.core.events import MatterDelivered, publish_event
 from mulin.core.meetings import actions as meetings
 from mulin.core.places.models import Place
-from tests.apps.deliberation.story import Story
+from tests.apps.deliberation.parking_story import Story
 from tests.browsers import signed_in
 
 pytestmark = pytest.mark.django_db

@@ -15,7 +15,7 @@ from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings.models import Attendance, Meeting
 from mulin.core.records import checks
-from tests.apps.deliberation.evenings import NAMES, begin
+from tests.apps.deliberation.meeting_setup import NAMES, begin
 from tests.browsers import signed_in
 
 pytestmark = pytest.mark.django_db

@@ -7,7 +7,7 @@ from uuid import UUID
 
 from mulin.apps.diary.actions import entries, handover
 from mulin.apps.diary.models import DiaryHandOver, Way
-from tests.actions.scene import Scene, who_may
+from tests.actions.scenarios import Scene, who_may
 
 AUTHOR = "author"
 

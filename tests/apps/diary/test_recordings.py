@@ -12,7 +12,7 @@ from mulin.apps.diary.models import DiaryEntry, DiaryRecording
 from mulin.apps.diary.personal_data import redact_person_from_entry
 from mulin.apps.voice.actions import intake
 from mulin.apps.voice.models import Voice
-from tests.apps.diary.test_note import NOTE, SEND, note
+from tests.apps.diary.test_quick_notes import NOTE, SEND, note
 from tests.apps.voice.test_recordings import list_sources, run_jobs
 from tests.browsers import signed_in
 from tests.sounds import upload, wav

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.apps.election.polls import Poll
+from tests.apps.election.election_setup import Poll
 from tests.world import World, build
 
 

@@ -18,7 +18,7 @@ from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
 from mulin.core.records import checks, tasks
 from mulin.core.records.day_corrections import correct_record_dates, list_date_corrections
-from tests.apps.election.polls import Poll
+from tests.apps.election.election_setup import Poll
 from tests.apps.election.states import DAY, iso, moment, refused
 
 ALL_WIN = "o-oooo-"

@@ -15,8 +15,8 @@ from mulin.apps.election.actions import (
     voters,
 )
 from mulin.apps.election.models import Seat
-from tests.actions.scene import Scene, who_may
-from tests.apps.election.polls import CREW, Poll
+from tests.actions.scenarios import Scene, who_may
+from tests.apps.election.election_setup import CREW, Poll
 
 RUNNER = "election.run but not candidate or candidate's family"
 

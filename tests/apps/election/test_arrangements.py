@@ -12,10 +12,10 @@ from mulin.core.gate import SYSTEM
 from mulin.core.notifications import arrangement_checks
 from mulin.core.records import tasks as records_tasks
 from mulin.core.refusals import Refusal
-from tests.apps.culture.classes import room
-from tests.apps.election.polls import Poll
+from tests.apps.culture.activity_setup import room
+from tests.apps.election.election_setup import Poll
 from tests.browsers import signed_in
-from tests.calls import read_call_list, ring, ring_everybody
+from tests.pending_notifications import read_call_list, ring, ring_everybody
 from tests.world import build
 
 

@@ -18,7 +18,7 @@ from mulin.apps.election.views.paper import PRIVATE, PUBLIC
 from mulin.core.access.models import Look
 from mulin.core.records import fragment_cache
 from mulin.engines import typeset
-from tests.apps.election.polls import CREW, FOUR_WIN, Poll
+from tests.apps.election.election_setup import CREW, FOUR_WIN, Poll
 from tests.browsers import signed_in
 from tests.engines.typeset.pdf_text import text_of
 from tests.queries import no_query_per_row

@@ -7,7 +7,7 @@ from mulin.apps.election.models import Voter
 from mulin.core.notifications.models import Notification
 from mulin.core.people.actions import record_departure
 from mulin.core.people.models import Vacancy
-from tests.apps.election.polls import Poll
+from tests.apps.election.election_setup import Poll
 from tests.world import build
 
 

@@ -16,7 +16,7 @@ from mulin.apps.election.paper import notices, voting
 from mulin.apps.election.paper.page_layout import ElectionLetterhead
 from mulin.core.gate import SYSTEM
 from mulin.engines.tally import Reading
-from tests.apps.election.polls import Poll
+from tests.apps.election.election_setup import Poll
 from tests.apps.election.states import DAY, iso, moment, opened
 
 

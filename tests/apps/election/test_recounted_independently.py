@@ -12,7 +12,7 @@ from mulin.apps.election.actions import ballot_boxes, candidates, result_objecti
 from mulin.apps.election.rules.paper_tallies import PaperSums
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.records import checks
-from tests.apps.election.polls import SEVEN, Poll, make_photo
+from tests.apps.election.election_setup import SEVEN, Poll, make_photo
 
 STEPS = ("recount", "annul", "object", "void", "too few", "offices", "offices")
 

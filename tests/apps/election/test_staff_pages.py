@@ -9,7 +9,7 @@ from django.urls import reverse
 
 from mulin.apps.election.actions import ballot_boxes, results, scheduling, voters
 from mulin.core.access.models import Look
-from tests.apps.election.polls import Poll
+from tests.apps.election.election_setup import Poll
 from tests.browsers import signed_in
 from tests.staff_pages import read_filled_button, read_rows
 

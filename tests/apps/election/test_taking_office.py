@@ -21,7 +21,7 @@ from mulin.core.records import checks, tasks
 from mulin.core.refusals import Refusal
 from mulin.engines import typeset
 from mulin.engines.tally import Reading
-from tests.apps.election.polls import Poll
+from tests.apps.election.election_setup import Poll
 from tests.browsers import signed_in
 from tests.staff_pages import read_filled_button
 from tests.world import NOON

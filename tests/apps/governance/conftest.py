@@ -7,7 +7,7 @@ from collections.abc import Iterator
 import pytest
 
 from mulin.core.records import checks
-from tests.core.nouns import Street, build
+from tests.core.street_setup import Street, build
 
 
 @pytest.fixture

@@ -9,9 +9,9 @@ from mulin.apps.governance.actions import appraisals, demands, mandates
 from mulin.apps.governance.models import Demand
 from mulin.core.groups.actions import appoint_to_office
 from mulin.core.meetings import actions as meetings
-from tests.actions.scene import Scene, who_may
+from tests.actions.scenarios import Scene, who_may
 from tests.apps.care.town import person
-from tests.apps.governance.bodies import Sitting, supervisor
+from tests.apps.governance.meeting_setup import Sitting, supervisor
 
 SIGNER = "voice.record or signer"
 

@@ -19,8 +19,8 @@ from mulin.core.people import personal_data
 from mulin.core.people.models import Person
 from mulin.core.records import checks, tasks
 from mulin.core.refusals import Refusal
-from tests.apps.governance.bodies import ACTING, herself, person, serve
-from tests.core.nouns import NOW, client, group, later, viewer
+from tests.apps.governance.meeting_setup import ACTING, herself, person, serve
+from tests.core.street_setup import NOW, client, group, later, viewer
 
 
 @pytest.fixture

@@ -9,8 +9,8 @@ import pytest
 from mulin.apps.deliberation import actions as floor
 from mulin.apps.governance.actions import mandates
 from mulin.core.refusals import Refusal
-from tests.apps.governance.bodies import ACTING, Sitting
-from tests.core.nouns import NOW, TODAY, client, later
+from tests.apps.governance.meeting_setup import ACTING, Sitting
+from tests.core.street_setup import NOW, TODAY, client, later
 
 DAY = timedelta(days=1)
 

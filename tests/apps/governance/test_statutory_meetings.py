@@ -21,8 +21,8 @@ from mulin.core.meetings.queries.procedures import build_procedure_columns, get_
 from mulin.core.meetings.rules import ChannelCount, compute_headcount_at
 from mulin.core.meetings.rules.shipped_procedures import SHIPPED
 from mulin.core.refusals import Refusal
-from tests.apps.governance.bodies import ACTING, Sitting, person
-from tests.core.nouns import NOW, TODAY, client, later, viewer
+from tests.apps.governance.meeting_setup import ACTING, Sitting, person
+from tests.core.street_setup import NOW, TODAY, client, later, viewer
 from tests.engines.typeset.pdf_text import text_of
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 
 from mulin.apps.mediation import actions
-from tests.actions.scene import Scene, who_may
+from tests.actions.scenarios import Scene, who_may
 
 OUTSIDER = "matter.open but not first party or second party or family"
 

@@ -19,9 +19,9 @@ from mulin.core.records import checks
 from mulin.core.records import tasks as records_tasks
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
-from tests.apps.governance.bodies import ACTING, herself, person
-from tests.calls import read_call_list, ring, ring_everybody, waiting_for
-from tests.core.nouns import NOW, TODAY, build, client, later
+from tests.apps.governance.meeting_setup import ACTING, herself, person
+from tests.core.street_setup import NOW, TODAY, build, client, later
+from tests.pending_notifications import read_call_list, ring, ring_everybody, waiting_for
 from tests.staff_pages import read_filled_button, read_rows
 
 SIGNED = {"draft": 1, "parties": [1, 2], "mediator": True, "stamped": True, "on": TODAY}

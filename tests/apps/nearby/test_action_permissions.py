@@ -24,9 +24,9 @@ from mulin.apps.nearby.rules.siting import FOUND, SitingQuestion
 from mulin.core.places.models import EditKind, Facility, Survey
 from mulin.core.records.models import Thread
 from mulin.engines import reach
-from tests import town
-from tests.actions.lines import Open
-from tests.actions.scene import Scene, who_may
+from tests import street_map
+from tests.actions.permission_lines import Open
+from tests.actions.scenarios import Scene, who_may
 from tests.world import photo
 
 EDITOR = "map.edit"
@@ -55,11 +55,11 @@ UNCHECKED = {
 )
 def test_facilities(s: Scene) -> None:
     do, path = partial(s.do, by=s.worker), s.world.gh.path
-    said = facilities.FacilityDetails("pharmacy", "桂花药店", path, source="看过", **town.at(600))
+    said = facilities.FacilityDetails("pharmacy", "桂花药店", path, source="看过", **street_map.at(600))
     facility = do(facilities.add_facility, said=said)
     do(facilities.update_facility, facility=facility, said=replace(said, phone="000-1234"))
     do(positions.set_facility_position, facility=facility, point=None)
-    do(positions.set_building_position, building=s.world.door.parent, point=(town.LON, town.LAT))
+    do(positions.set_building_position, building=s.world.door.parent, point=(street_map.LON, street_map.LAT))
     do(errands.add_errand, facility=facility, name="配药", papers="医保卡")
     do(errands.remove_errand, errand=Errand.objects.get())
     do(errands.add_facility_photo, facility=facility, data=photo(), caption="门口")
@@ -70,7 +70,7 @@ def test_facilities(s: Scene) -> None:
     moved = {"said": replace(said, place_path=s.world.yx.path), "allowed": "map.edit and map.edit elsewhere"}
     do(facilities.update_facility, facility=facility, **moved, by=s.clerk)
 
-    market = Facility(need="market", name="菜场", place_path=path, starts_on=s.today, **town.at(400))
+    market = Facility(need="market", name="菜场", place_path=path, starts_on=s.today, **street_map.at(400))
     do(facilities.import_facilities, rows=[market], source="地图", place_path=path)
     do(
         home_services.end_home_service,
@@ -89,11 +89,11 @@ def test_facilities(s: Scene) -> None:
     }
 )
 def test_ways_and_studies(s: Scene) -> None:
-    do, place, point = partial(s.do, by=s.worker), s.world.gh, tuple(town.at(600).values())
-    corners = [{"id": n, "lon7": town.LON + n * 600 * town.METRE, "lat7": town.LAT} for n in (1, 2)]
+    do, place, point = partial(s.do, by=s.worker), s.world.gh, tuple(street_map.at(600).values())
+    corners = [{"id": n, "lon7": street_map.LON + n * 600 * street_map.METRE, "lat7": street_map.LAT} for n in (1, 2)]
     raw = reach.from_tables(corners, [{"points": [1, 2], "name": "桂花路"}])
     do(path_network.save_walking_network, raw=raw, source="走过一遍", credit="", place=place)
-    town.build(place)
+    street_map.build(place)
     do(
         map_corrections.end_map_correction,
         row=do(
@@ -119,7 +119,7 @@ def test_ways_and_studies(s: Scene) -> None:
 )
 def test_map_files(s: Scene) -> None:
     do, place = partial(s.do, by=s.steward), s.world.street
-    town.survey()
+    street_map.survey()
     row = do(map_files.upload_map, file=ContentFile(b'<osm version="0.6"></osm>', "map.osm"), place=place)
     do(map_files.reclip_map_file, row=row, where="东湖", radius_km=2)
     MapFile.objects.update(state=MapFile.READY, data=Survey.objects.get().data)  # spares the reading

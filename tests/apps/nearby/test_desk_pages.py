@@ -9,7 +9,7 @@ from django.urls import reverse
 
 from mulin.apps.nearby.models import Errand, HomeService, Report
 from mulin.core.places.models import Facility
-from tests import town
+from tests import street_map
 from tests.browsers import signed_in
 from tests.world import build
 
@@ -19,7 +19,7 @@ pytestmark = pytest.mark.django_db
 @pytest.fixture
 def worker() -> Client:
     world = build()
-    town.build(world.gh)
+    street_map.build(world.gh)
     cache.clear()
     return signed_in("gh-worker", "worker", world.gh)
 

@@ -12,7 +12,7 @@ from mulin.apps.nearby.queries.gaps import compute_need_shortfalls, find_service
 from mulin.apps.nearby.queries.walking_times import WalkingTimes
 from mulin.core.places import walking_network
 from mulin.core.places.walking_network import load_walking_map
-from tests import town
+from tests import street_map
 from tests.world import NOON, build
 
 pytestmark = pytest.mark.django_db
@@ -22,7 +22,7 @@ pytestmark = pytest.mark.django_db
 def known() -> WalkingTimes:
     """Building 3 with two people; the pharmacy up the stairs lies 125 m away for a bird."""
     cache.clear()
-    town.build(build().gh)
+    street_map.build(build().gh)
     found = load_walking_map(NOON)
     assert found
     return walking_times.compute_walking_times(found, "wheelchair")

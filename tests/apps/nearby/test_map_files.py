@@ -24,7 +24,7 @@ from mulin.core.places import walking_network
 from mulin.core.places.models import Place, Survey
 from mulin.core.records import checks
 from mulin.project.imports import staging
-from tests import town
+from tests import street_map
 from tests.browsers import signed_in
 from tests.world import World, build
 
@@ -94,7 +94,7 @@ def test_a_map_counts_only_after_its_preview_and_can_be_taken_back(office: Clien
 
 
 def test_a_map_from_the_command_line_can_be_taken_back_and_adopted_again(office: Client) -> None:
-    town.survey()
+    street_map.survey()
     office.post(reverse("nearby:maps"), {"do": "take_back", "seen": Survey.objects.get().pk})
     assert '<svg class="sketch"' in office.get(address()).text
     office.post(address(), {"do": "adopt", "seen": "0"})
@@ -167,7 +167,7 @@ def test_the_street_is_found_by_its_name_or_its_buildings(world: World, office: 
     Place.objects.filter(pk=world.street.pk).update(name="西山街道")
     upload(office, PROVINCE)
     assert list_roads() == ["西山路"]
-    town.house(world.gh, "3", 100)
+    street_map.house(world.gh, "3", 100)
     upload(office, PROVINCE, "b")
     assert list_roads() == ["东湖路"]
     upload(office, write_towns(("西山", 121.0)), "c")

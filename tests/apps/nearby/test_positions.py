@@ -10,7 +10,7 @@ from django.urls import reverse
 from mulin.core.places import walking_network
 from mulin.core.places.models import Facility, Kind, Place
 from mulin.core.records import checks
-from tests import town
+from tests import street_map
 from tests.browsers import signed_in
 from tests.world import build
 
@@ -22,7 +22,7 @@ VIEW = {"at": "120.0000000,30.0000000", "half": "500", "points": ""}
 def worker() -> Client:
     world = build()
     cache.clear()
-    town.survey()
+    street_map.survey()
     Place.objects.filter(kind=Kind.BUILDING).update(lat_e7=None, lon_e7=None)
     Facility.objects.create(need="library", name="书屋", place_path="BG/GH/", source="看过", starts_on="2020-01-01")
     walking_network.invalidate_walking_map()

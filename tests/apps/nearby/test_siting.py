@@ -32,7 +32,7 @@ from mulin.core.places import walking_network
 from mulin.core.places.models import Facility
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal
-from tests import town
+from tests import street_map
 from tests.browsers import signed_in
 from tests.world import NOON, World, build, later
 
@@ -44,9 +44,9 @@ def world() -> World:
     """A canteen at 450 m, and people who live far along the lane."""
     cache.clear()
     made = build()
-    town.build(made.gh)
+    street_map.build(made.gh)
     for number, (east, people) in HOMES.items():
-        home = town.house(made.gh, number, east)
+        home = street_map.house(made.gh, number, east)
         household = Household.objects.create(door=home)
         for _one in range(people):
             Person.objects.create(
@@ -110,7 +110,7 @@ def test_what_must_not_be_is_not_and_what_must_be_is(world: World) -> None:
     assert '"key":"BG/GH/22/"' not in without.answer
     both = worked_out(world, SitingQuestion("canteen", 2, must=("BG/GH/23/",)))
     assert '"key":"BG/GH/23/"' in both.answer
-    spot = town.at(2500)
+    spot = street_map.at(2500)
     only = worked_out(world, SitingQuestion("canteen", only=(f"{spot['lon_e7']},{spot['lat_e7']}",)))
     assert '"choices":1' in only.answer
 
@@ -219,7 +219,7 @@ def test_what_moves_away_is_not_counted_on(world: World) -> None:
 def test_a_site_put_elsewhere_by_hand_gives_what_asking_for_it_gives(world: World) -> None:
     study, known = worked_out(world, SitingQuestion("canteen", who="old")), walking_network.load_walking_map(NOON)
     assert known
-    at = town.at(1300)
+    at = street_map.at(1300)
     spot = at["lon_e7"], at["lat_e7"]
     asked = worked_out(world, SitingQuestion("canteen", who="old", only=(f"{spot[0]},{spot[1]}",)))
     assert evaluate_moved_site(known, study, 0, spot, NOON) == json.loads(asked.answer)["after"]

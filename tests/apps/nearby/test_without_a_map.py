@@ -15,7 +15,7 @@ from mulin.core.places import bookings, walking_network
 from mulin.core.places.actions import set_place_location
 from mulin.core.places.models import Facility, Place
 from mulin.core.records import checks
-from tests import town
+from tests import street_map
 from tests.browsers import signed_in
 from tests.world import NOON, World, build, later
 
@@ -60,7 +60,7 @@ def crawl(client: Client, *starts: str) -> dict[str, int]:
 def test_every_link_opens_while_nothing_is_placed(world: World, mapped: bool) -> None:  # noqa: FBT001
     office = signed_in("office-1", "office", world.street)
     if mapped:
-        town.survey()
+        street_map.survey()
         walking_network.invalidate_walking_map()
     row = add(office, hours="每天 9:00-17:00")
     starts = [reverse("nearby:overview"), reverse("nearby:standing"), reverse("nearby:gaps", args=["market"])]
@@ -93,7 +93,7 @@ def test_an_edit_without_a_map_keeps_the_point(worker: Client) -> None:
 
 
 def test_an_unplaced_facility_is_not_said_to_be_missing(world: World, worker: Client) -> None:
-    town.build(world.gh)
+    street_map.build(world.gh)
     assert Client().get(house("sheet")).text.count("附近没有") == 6
     add(worker, need="school", name="桂花小学")
     sheet = Client().get(house("sheet")).text
@@ -104,12 +104,12 @@ def test_an_unplaced_facility_is_not_said_to_be_missing(world: World, worker: Cl
 
 
 def test_a_building_gets_its_minutes_as_soon_as_it_is_placed(world: World) -> None:
-    town.build(world.gh)
+    street_map.build(world.gh)
     home, now = Place.objects.get(path="BG/GH/3/"), timezone.now()
     assert "样走十分钟就到" in Client().get(house("building")).text
     set_place_location(place=home, lat_e7=None, lon_e7=None, by=SYSTEM, now=now)
     assert "这幢楼还没有标到地图上" in Client().get(house("building")).text
-    set_place_location(place=home, **town.at(500, 3000), by=SYSTEM, now=now)
+    set_place_location(place=home, **street_map.at(500, 3000), by=SYSTEM, now=now)
     page = Client().get(house("building")).text
     assert ("还没有画进地图" in page, "一样也走不到" in page) == (True, False)
 

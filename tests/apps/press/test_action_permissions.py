@@ -30,9 +30,9 @@ from mulin.apps.voice.actions import intake, matters
 from mulin.core.people.actions import withdraw_consent
 from mulin.core.records import attachments
 from mulin.engines.identity import MOTIFS
-from tests import town
-from tests.actions.lines import Step
-from tests.actions.scene import Scene, who_may
+from tests import street_map
+from tests.actions.permission_lines import Step
+from tests.actions.scenarios import Scene, who_may
 from tests.world import photo
 
 WRITER = "press.write"
@@ -203,8 +203,8 @@ def test_methods_identity_and_signs(s: Scene) -> None:
     do(home_photo.set_home_photo, place=place, data=photo(), caption="桂花树")
     do(home_photo.remove_home_photo, place=place)
 
-    town.build(place)
-    spot = SignPosition(heading=90, **town.at(700))
+    street_map.build(place)
+    spot = SignPosition(heading=90, **street_map.at(700))
     sign = do(street_signs.plan_street_sign, place=place, kind="post", name="三幢门口", spot=spot, needs=["market"])
     do(street_signs.record_sign_installed, sign=sign)
     do(street_signs.record_sign_removed, sign=sign)

@@ -14,7 +14,7 @@ from PIL import Image
 from mulin.apps.press.actions import photos
 from mulin.apps.press.models import Article, Photo
 from mulin.core.people.models import Consent
-from tests.apps.press.test_writing import out
+from tests.apps.press.test_articles import out
 from tests.browsers import signed_in
 from tests.pages import samples_press
 from tests.queries import no_query_per_row

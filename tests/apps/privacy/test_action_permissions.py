@@ -7,7 +7,7 @@ from functools import partial
 from mulin.apps.privacy import actions
 from mulin.apps.privacy.models import SheetKind
 from mulin.apps.privacy.rules import QUESTIONS
-from tests.actions.scene import Scene, who_may
+from tests.actions.scenarios import Scene, who_may
 
 RULES = "rules.set anywhere"
 

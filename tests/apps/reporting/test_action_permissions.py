@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from mulin.apps.reporting import actions
 from mulin.apps.reporting.models import Authority, ReportKind
-from tests.actions.scene import Scene, who_may
+from tests.actions.scenarios import Scene, who_may
 
 
 @who_may(

@@ -8,7 +8,7 @@ from functools import partial
 from mulin.apps.reports.actions import brief, month
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.rules.month import Month
-from tests.actions.scene import Scene, who_may
+from tests.actions.scenarios import Scene, who_may
 from tests.apps.reports.briefs import ASKING, a_matter, deputy
 
 AUTHOR_OR_OFFICE = "author and brief.write or office.see and brief.write"

@@ -3,10 +3,10 @@ from __future__ import annotations
 import pytest
 from django.core.cache import cache
 
-from tests.apps.sharing import shelves
+from tests.apps.sharing import station_setup
 
 
 @pytest.fixture
-def town(db: None) -> shelves.Town:
+def town(db: None) -> station_setup.Town:
     cache.clear()
-    return shelves.town()
+    return station_setup.town()

@@ -20,9 +20,9 @@ from mulin.apps.sharing.actions import (
 from mulin.apps.sharing.actions.cataloguing import ItemDetails, NewCopy
 from mulin.apps.sharing.models import Station
 from mulin.core.groups.actions import appoint_to_office, create_group
-from tests.actions.lines import Step
-from tests.actions.scene import Scene, who_may
-from tests.apps.sharing.shelves import facility
+from tests.actions.permission_lines import Step
+from tests.actions.scenarios import Scene, who_may
+from tests.apps.sharing.station_setup import facility
 
 KEEPERS = "things.lend or keeper"
 UNCHECKED = {

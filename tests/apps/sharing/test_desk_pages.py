@@ -6,7 +6,7 @@ from django.urls import reverse
 
 from mulin.apps.sharing.models import Box, Copy, Loan, Stocktake
 from mulin.core.access.models import Look
-from tests.apps.sharing.shelves import DAY, Town, sound, with_card
+from tests.apps.sharing.station_setup import DAY, Town, sound, with_card
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
 

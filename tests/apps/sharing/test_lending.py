@@ -9,8 +9,8 @@ from mulin.apps.sharing.models import Copy, Loan
 from mulin.apps.sharing.queries import loans, stations
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
-from tests.apps.sharing.shelves import Town, stored
-from tests.figures import day, moment, refusal_of
+from tests.apps.sharing.station_setup import Town, stored
+from tests.boundary_values import day, moment, refusal_of
 
 USUAL = "（还没有另定，照通常的规矩）。"
 

@@ -11,8 +11,8 @@ from mulin.apps.sharing.models import Loan
 from mulin.core.notifications.models import Notification
 from mulin.core.people.actions import merge_people, record_departure, undo_departure, unmerge_people
 from mulin.core.people.models import Merge, Person, Vacancy
-from tests.apps.sharing.shelves import Town, sound, stored
-from tests.figures import day
+from tests.apps.sharing.station_setup import Town, sound, stored
+from tests.boundary_values import day
 
 
 @pytest.fixture

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from mulin.apps.sharing.rules import codes
-from tests.figures import refusal_of
+from tests.boundary_values import refusal_of
 
 
 def test_a_barcode_has_three_to_forty_signs() -> None:

@@ -14,8 +14,8 @@ from mulin.core.publications.news import NewsPeriod
 from mulin.project.imports.lists import IMPORT_TYPES, import_list
 from mulin.project.spreadsheet import read_spreadsheet
 from mulin.project.spreadsheet.fields import BOOKS, guess_column_mapping
-from tests.apps.sharing.shelves import Town
-from tests.figures import moment, refusal_of
+from tests.apps.sharing.station_setup import Town
+from tests.boundary_values import moment, refusal_of
 
 
 @pytest.fixture

@@ -1,4 +1,4 @@
-"""Fixtures of `sheets`: the twelve residents of `tests.roll` in two grids, and the desks of a worker and the office."""
+"""Fixtures of `sheets`: the twelve residents of `tests.sample_residents` in two grids, and the desks of a worker and the office."""
 
 from __future__ import annotations
 
@@ -6,9 +6,9 @@ import pytest
 
 from mulin.core.people.models import Person
 from mulin.core.places.models import Grid, GridPlace, Place
-from tests.apps.sheets.desks import Desk
+from tests.apps.sheets.form_filling import Desk
 from tests.browsers import signed_in
-from tests.roll import Roll, build_roll
+from tests.sample_residents import Roll, build_roll
 from tests.world import World, build
 
 

@@ -6,8 +6,8 @@ from mulin.apps.sheets.actions import collections, fills
 from mulin.apps.sheets.models import Answer, Fill
 from mulin.apps.sheets.queries.fills import open_stored_fill
 from mulin.apps.sheets.queries.form_loading import OpenForm
-from tests.actions.scene import Scene, who_may
-from tests.apps.sheets.desks import build_sheet
+from tests.actions.scenarios import Scene, who_may
+from tests.apps.sheets.form_filling import build_sheet
 
 UPLOAD = fills.Upload("名单.xlsx", build_sheet("高龄老人名单", "序号 姓名"))
 MAKER, OFFICE = "maker and people.edit", "office.see at street"

@@ -11,8 +11,8 @@ from mulin.apps.sheets.models import Answer, Collection, Fill
 from mulin.core.people.models import Handover, Mark
 from mulin.core.records import tasks
 from mulin.core.records.days import to_local_date
-from tests.apps.sheets.desks import Desk, build_sheet, read_rows, read_text
-from tests.apps.sheets.test_counts import BY_COMMUNITY, GH, HB, JUNE, QS
+from tests.apps.sheets.form_filling import Desk, build_sheet, read_rows, read_text
+from tests.apps.sheets.test_count_tables import BY_COMMUNITY, GH, HB, JUNE, QS
 from tests.browsers import signed_in
 
 ALONE = build_sheet("独居老人名单", "序号 社区 姓名 经办人", note=JUNE)

@@ -10,7 +10,7 @@ from mulin.apps.surveys.actions import answers, editing, lifecycle, population, 
 from mulin.apps.surveys.models import SurveyWords
 from mulin.apps.surveys.rules.questions import Question
 from mulin.apps.voice.actions.intake import ANONYMOUS
-from tests.actions.scene import Scene, who_may
+from tests.actions.scenarios import Scene, who_may
 
 RUNNER = "survey.run"
 RECORDER = "voice.record"

@@ -25,8 +25,8 @@ from mulin.apps.timebank.actions import (
 from mulin.apps.timebank.desk import accounts as desk
 from mulin.apps.timebank.models import Help, Holder, Posting, Skill
 from mulin.core.people.models import Person
-from tests.actions.lines import Step
-from tests.actions.scene import Scene, resident, who_may
+from tests.actions.permission_lines import Step
+from tests.actions.scenarios import Scene, resident, who_may
 from tests.world import _viewer
 
 KEEPER = "hours.keep"

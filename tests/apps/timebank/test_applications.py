@@ -30,8 +30,8 @@ from mulin.apps.timebank.queries.rules import find_rules_end_date
 from mulin.apps.timebank.queries.statement import build_card_statement, compute_expired_minutes
 from mulin.core.people import actions as people
 from mulin.core.refusals import Refusal
+from tests.apps.timebank.test_card_uses import balance, card  # noqa: F401
 from tests.apps.timebank.test_earning import as_resident, confirmed, findings, third, world  # noqa: F401
-from tests.apps.timebank.test_using import balance, card  # noqa: F401
 from tests.world import NOON, World, later
 
 pytestmark = pytest.mark.django_db

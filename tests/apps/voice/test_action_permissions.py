@@ -45,8 +45,8 @@ from mulin.core.people.actions import grant_erasure_request
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records.writing import write_to_register
-from tests.actions.lines import Open, Step
-from tests.actions.scene import Scene, who_may
+from tests.actions.permission_lines import Open, Step
+from tests.actions.scenarios import Scene, who_may
 from tests.world import photo
 
 OWN = "voice.record or speaker or slip"

@@ -19,7 +19,7 @@ from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.jobs.running import run_next_job
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
-from tests.apps.voice.test_main_job import clean, heard, opened
+from tests.apps.voice.test_matter_workflow import clean, heard, opened
 from tests.browsers import signed_in
 from tests.world import NOON, World, later
 

@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 
 from mulin.core.refusals import Refusal
-from tests.apps.voice.folding import march, opened, promised, step
+from tests.apps.voice.matter_states import march, opened, promised, step
 
 
 def pause(state, until, at="03T12:00", **fact):

@@ -41,8 +41,8 @@ from mulin.core.records import checks
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Chain, Entry
 from mulin.core.refusals import Refusal
-from tests.apps.voice.days import Days
-from tests.apps.voice.people import People
+from tests.apps.voice.deadline_auditor import Days
+from tests.apps.voice.verdict_auditor import People
 from tests.world import NOON, World, build, photo
 
 STEPS = int(os.environ.get("MULIN_STEPS", "2000"))

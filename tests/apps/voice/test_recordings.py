@@ -23,7 +23,7 @@ from mulin.core.records.models import Attachment, Entry
 from mulin.core.refusals import Refusal
 from mulin.project.backup import creation
 from mulin.project.backup.backup_folder import BackupFolder, BackupRetention
-from tests.apps.voice.test_main_job import delivered, heard, holder_of, opened
+from tests.apps.voice.test_matter_workflow import delivered, heard, holder_of, opened
 from tests.browsers import signed_in
 from tests.sounds import amr, upload, wav
 from tests.world import World, later, photo

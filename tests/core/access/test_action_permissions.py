@@ -21,8 +21,8 @@ from mulin.core.access.models import ApiKey, Login
 from mulin.core.gate import Viewer
 from mulin.core.people.actions import create_data_request, record_consent
 from mulin.core.records import tasks as records_tasks
-from tests.actions.lines import Open, Step
-from tests.actions.scene import Scene, who_may
+from tests.actions.permission_lines import Open, Step
+from tests.actions.scenarios import Scene, who_may
 
 STEWARD = "access.manage"
 BOTH_PLACES = "access.manage and access.manage elsewhere"

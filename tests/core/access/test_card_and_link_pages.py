@@ -13,7 +13,7 @@ from django.utils import timezone
 
 from mulin.core.access import actions, tokens
 from mulin.core.access.models import Card, Login, OneTimeLink
-from tests.core.access.signing import sign_in
+from tests.core.access.sign_in_steps import sign_in
 
 pytestmark = pytest.mark.django_db
 

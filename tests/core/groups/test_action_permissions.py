@@ -6,7 +6,7 @@ from datetime import date
 from functools import partial
 
 from mulin.core.groups import actions, undoing
-from tests.actions.scene import Scene, who_may
+from tests.actions.scenarios import Scene, who_may
 
 EDITOR = "places.edit"
 

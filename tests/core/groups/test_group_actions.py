@@ -20,7 +20,7 @@ from mulin.core.groups.models import EscalationLevel, Group, GroupKind, Membersh
 from mulin.core.people.actions import add_person
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.refusals import Changed, Refusal
-from tests.core.nouns import NOW, TODAY, build, group, place
+from tests.core.street_setup import NOW, TODAY, build, group, place
 
 pytestmark = pytest.mark.django_db
 

@@ -8,7 +8,7 @@ from mulin.core.groups.actions import update_group
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.queries import NAMES
 from mulin.core.places.models import Kind, Place
-from tests.core.nouns import NOW, build, group
+from tests.core.street_setup import NOW, build, group
 
 
 @pytest.mark.parametrize("model", [Place, Group])

@@ -6,8 +6,8 @@ from mulin.apps.care.actions import pairing_job
 from mulin.core import jobs
 from mulin.core.jobs import queueing
 from mulin.core.jobs.models import Job, State
-from tests.actions.lines import Step
-from tests.actions.scene import Scene, who_may
+from tests.actions.permission_lines import Step
+from tests.actions.scenarios import Scene, who_may
 
 UNCHECKED = {
     jobs.enqueue_job: Step(pairing_job.enqueue_pairing_job),

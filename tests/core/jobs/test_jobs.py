@@ -20,7 +20,7 @@ from mulin.core.jobs.models import Job, State
 from mulin.core.jobs.running import claim_next_job, compute_retry_delay, run_next_job
 from mulin.core.jobs.work import JobRun, LostLease
 from mulin.core.refusals import Refusal
-from tests.core.jobs.rows import KIND, ask, count, counted, know
+from tests.core.jobs.counting_job import KIND, ask, count, counted, know
 
 NOW = timezone.now()
 

@@ -14,7 +14,7 @@ from mulin.core.jobs import queries
 from mulin.core.jobs.models import Job, State
 from mulin.core.jobs.running import run_next_job
 from tests.browsers import signed_in
-from tests.core.jobs.rows import KIND, know
+from tests.core.jobs.counting_job import KIND, know
 from tests.world import World, build
 
 

@@ -8,8 +8,8 @@ from functools import partial
 from mulin.core.groups.actions import appoint_to_office
 from mulin.core.meetings import actions
 from mulin.core.meetings.actions import procedures
-from tests.actions.lines import Step
-from tests.actions.scene import Scene, who_may
+from tests.actions.permission_lines import Step
+from tests.actions.scenarios import Scene, who_may
 
 CALLER = "meeting.call"
 UNCHECKED = {actions.request_meeting: Step(actions.cancel_meeting)}

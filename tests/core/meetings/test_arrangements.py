@@ -12,8 +12,8 @@ from mulin.core.people.actions import record_departure, undo_departure
 from mulin.core.places.models import Facility, FormerHours
 from mulin.core.records import tasks as records_tasks
 from mulin.core.refusals import Refusal
-from tests.apps.culture.classes import at, room
-from tests.calls import ring
+from tests.apps.culture.activity_setup import at, room
+from tests.pending_notifications import ring
 from tests.world import build
 
 

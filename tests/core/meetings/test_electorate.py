@@ -9,7 +9,7 @@ from mulin.core.meetings.actions.eligibility import AgeUnclear, NoVote, require_
 from mulin.core.meetings.queries.electorate import count_electorate
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
-from tests.core.nouns import NOW, TODAY, build
+from tests.core.street_setup import NOW, TODAY, build
 
 pytestmark = pytest.mark.django_db
 

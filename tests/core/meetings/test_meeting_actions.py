@@ -27,7 +27,7 @@ from mulin.core.records import checks
 from mulin.core.records.models import Entry, Thread
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Changed, Refusal
-from tests.core.nouns import NOW, build, later
+from tests.core.street_setup import NOW, build, later
 
 pytestmark = pytest.mark.django_db
 START = later(days=3)

@@ -12,7 +12,7 @@ from mulin.core.people.actions import add_person
 from mulin.core.records import checks
 from mulin.core.records.writing import write_to_register
 from mulin.project.urls import urlpatterns as root
-from tests.core.nouns import NOW, build, client
+from tests.core.street_setup import NOW, build, client
 from tests.queries import no_query_per_row
 
 handler404 = "mulin.portal.errors.handle_not_found"

@@ -4,8 +4,8 @@ import lxml.html
 import pytest
 
 from mulin.core.meetings.models import Listed, Meeting
-from tests.core.meetings.test_preparing_pages import begun, in_days
-from tests.core.nouns import build, client
+from tests.core.meetings.test_preparation_pages import begun, in_days
+from tests.core.street_setup import build, client
 from tests.staff_pages import read_filled_button, read_rows
 
 pytestmark = pytest.mark.django_db

@@ -5,7 +5,7 @@ import pytest
 from mulin.core.meetings.rules import MeetingPhase, apply_meeting_entry, fold_meeting_entries
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
-from tests.core.nouns import NOW
+from tests.core.street_setup import NOW
 
 START = NOW + timedelta(days=3)
 

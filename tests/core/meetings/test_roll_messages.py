@@ -13,9 +13,9 @@ from mulin.core.notifications.models import Notification
 from mulin.core.people.actions.merging import merge_people
 from mulin.core.people.erasure import erase_person
 from mulin.core.records import checks, tasks
-from tests.apps.culture.classes import at, room
+from tests.apps.culture.activity_setup import at, room
 from tests.browsers import signed_in
-from tests.calls import read_call_list, ring, ring_everybody, waiting_for
+from tests.pending_notifications import read_call_list, ring, ring_everybody, waiting_for
 from tests.world import build
 
 OFF = "开会通知有误：“停车”的名单上没有您了，不用专门来。"

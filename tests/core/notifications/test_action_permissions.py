@@ -9,8 +9,8 @@ from mulin.apps.care.actions import emergency, follow_ups, notices, visits
 from mulin.core.meetings.actions import create_meeting
 from mulin.core.notifications import actions, appointments, arrangement_checks, backends, following, private_notices
 from mulin.core.notifications.models import Channel, Notification, Setback
-from tests.actions.lines import Step
-from tests.actions.scene import Scene, who_may
+from tests.actions.permission_lines import Step
+from tests.actions.scenarios import Scene, who_may
 
 EDITOR_OR_HERSELF = "people.edit or herself"
 UNCHECKED = {

@@ -8,7 +8,7 @@ import pytest
 
 from mulin.core.notifications.deadlines import TimeAllowance, compute_response_deadline
 from mulin.core.places.models import Facility
-from tests.figures import moment
+from tests.boundary_values import moment
 
 pytestmark = pytest.mark.django_db
 A_DAY, A_WEEK = TimeAllowance(1, 1, hourly=True), TimeAllowance(7, 5)

@@ -12,7 +12,7 @@ import pytest
 
 from mulin.core.notifications import actions, backends, private_notices
 from mulin.core.notifications.models import Channel, Notification, Pace
-from tests.core.notifications.test_being_told import at, work
+from tests.core.notifications.test_delivery import at, work
 from tests.world import World, build
 
 

@@ -22,7 +22,7 @@ from mulin.core.notifications.models import Channel, Notification, Pace, Wish
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
-from tests.core.notifications.test_being_told import at, said, work
+from tests.core.notifications.test_delivery import at, said, work
 from tests.world import World, build
 
 OPENID = "o" + "A1_-" * 6 + "xyz"

@@ -14,9 +14,9 @@ from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.gate import SYSTEM
 from mulin.core.notifications import backends
 from mulin.core.notifications.models import Notification, Wish
-from tests.apps.election.polls import Poll
+from tests.apps.election.election_setup import Poll
 from tests.apps.reports.briefs import a_matter, done
-from tests.calls import waiting_for
+from tests.pending_notifications import waiting_for
 from tests.world import NOON, build, later
 
 

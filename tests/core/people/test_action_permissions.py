@@ -7,8 +7,8 @@ from functools import partial
 from mulin.core.people import actions, departures, erasure, own_personal_data
 from mulin.core.people.actions import imported_facts, mark_kinds, marks, moves, personal_details, undoing
 from mulin.core.people.models import DataRequest, Merge, Vacancy
-from tests.actions.lines import Step
-from tests.actions.scene import Scene, who_may
+from tests.actions.permission_lines import Step
+from tests.actions.scenarios import Scene, who_may
 
 EDITOR = "people.edit"
 EDITOR_OR_HERSELF = "people.edit or herself"

@@ -9,7 +9,7 @@ from mulin.core.people.actions import add_person, create_delegation, end_delegat
 from mulin.core.people.models import Consent, Delegation, Purpose
 from mulin.core.people.queries import has_consented
 from mulin.core.refusals import Refusal
-from tests.core.nouns import NOW, TODAY, build, later
+from tests.core.street_setup import NOW, TODAY, build, later
 
 pytestmark = pytest.mark.django_db
 SENTENCE = "我同意在社区报上用我的照片。"

@@ -11,7 +11,7 @@ from mulin.core.people import actions, queries
 from mulin.core.people.actions.delegations import DELEGABLE_PURPOSES
 from mulin.core.people.models import Purpose
 from mulin.core.refusals import Refusal
-from tests.core.nouns import NOW, TODAY, build, later
+from tests.core.street_setup import NOW, TODAY, build, later
 
 pytestmark = [pytest.mark.django_db, pytest.mark.parametrize("purpose", Purpose.values)]
 

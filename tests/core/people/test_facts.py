@@ -15,7 +15,7 @@ from mulin.core.places import grids
 from mulin.core.refusals import Refusal
 from tests.grids import build_grids
 from tests.queries import statements
-from tests.roll import DAY, Roll, build_roll
+from tests.sample_residents import DAY, Roll, build_roll
 from tests.world import NOON, World, build
 
 pytestmark = pytest.mark.django_db

@@ -19,7 +19,7 @@ from mulin.core.refusals import Refusal
 from tests import world as worlds
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
-from tests.roll import build_roll
+from tests.sample_residents import build_roll
 from tests.staff_pages import read_rows
 from tests.world import NOON
 

@@ -16,7 +16,7 @@ from mulin.core.people.models import Merge, Person
 from mulin.core.records import checks
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
-from tests.core.nouns import NOW, TODAY, build, client, later, viewer
+from tests.core.street_setup import NOW, TODAY, build, client, later, viewer
 
 pytestmark = pytest.mark.django_db
 LOG = {"records.Entry", "records.Chain", "records.Thread", "records.Series", "records.Findable", "sessions.Session"}

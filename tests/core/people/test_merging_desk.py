@@ -9,7 +9,7 @@ import pytest
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions, duplicates
 from mulin.core.people.models import Person
-from tests.core.nouns import NOW, build, client
+from tests.core.street_setup import NOW, build, client
 from tests.queries import no_query_per_row
 
 pytestmark = pytest.mark.django_db

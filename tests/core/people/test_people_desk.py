@@ -6,7 +6,7 @@ import pytest
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions
 from mulin.core.people.models import Consent, Delegation, Person
-from tests.core.nouns import NOW, TODAY, build, client
+from tests.core.street_setup import NOW, TODAY, build, client
 from tests.queries import no_query_per_row
 
 pytestmark = pytest.mark.django_db

@@ -13,10 +13,10 @@ from mulin.core.access.models import Look, SavedView
 from mulin.core.people.facts import Selection
 from mulin.core.people.models import Person
 from mulin.core.records.days import to_local_date
-from tests.core.nouns import client
+from tests.core.street_setup import client
 from tests.grids import build_grids
 from tests.queries import no_query_per_row
-from tests.roll import Roll, build_roll
+from tests.sample_residents import Roll, build_roll
 from tests.staff_pages import read_rows
 from tests.world import World, build
 

@@ -17,7 +17,7 @@ from mulin.core.people.marks import build_mark_subquery, read_resident_marks
 from mulin.core.people.models import IdentityNumber, Person
 from mulin.core.refusals import Refusal
 from tests import world as worlds
-from tests.roll import DAY, build_roll
+from tests.sample_residents import DAY, build_roll
 from tests.world import NOON
 
 STEWARD = Viewer(ref="login:steward", grants=tuple(Grant(verb) for verb in ROLES["steward"].verbs))

@@ -7,7 +7,7 @@ from functools import partial
 from mulin.core.places import actions, bulk, imported_grids, removal
 from mulin.core.places.address import Address
 from mulin.core.places.models import Place
-from tests.actions.scene import Scene, who_may
+from tests.actions.scenarios import Scene, who_may
 
 EDITOR = "places.edit"
 

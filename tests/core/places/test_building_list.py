@@ -4,7 +4,7 @@ import pytest
 
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions
-from tests.core.nouns import NOW, build, client, place
+from tests.core.street_setup import NOW, build, client, place
 
 pytestmark = pytest.mark.django_db
 

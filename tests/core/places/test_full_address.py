@@ -9,7 +9,7 @@ from mulin.core.people import personal_data
 from mulin.core.people.actions import add_person
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import format_full_address
-from tests.core.nouns import NOW, build, place
+from tests.core.street_setup import NOW, build, place
 
 pytestmark = pytest.mark.django_db
 

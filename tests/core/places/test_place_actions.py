@@ -12,7 +12,7 @@ from mulin.core.places.actions import (
 )
 from mulin.core.places.models import Kind, Place
 from mulin.core.refusals import Changed, Refusal
-from tests.core.nouns import NOW, build, place
+from tests.core.street_setup import NOW, build, place
 
 pytestmark = pytest.mark.django_db
 

@@ -5,7 +5,7 @@ import pytest
 from mulin.core.gate import SYSTEM
 from mulin.core.places.actions import rename_place
 from mulin.core.places.models import Kind, Place
-from tests.core.nouns import NOW, build, client, place
+from tests.core.street_setup import NOW, build, client, place
 from tests.queries import no_query_per_row
 
 pytestmark = pytest.mark.django_db

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from mulin.core.practices import actions
-from tests.actions.scene import Scene, who_may
+from tests.actions.scenarios import Scene, who_may
 
 
 @who_may({actions.switch_feature: "places.edit"})

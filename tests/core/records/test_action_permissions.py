@@ -13,8 +13,8 @@ from mulin.core.meetings import personal_data
 from mulin.core.people.actions import grant_erasure_request
 from mulin.core.people.models import Person
 from mulin.core.records import archive_disposal, attachments, calendar, day_corrections, money, retention, sealed_texts
-from tests.actions.lines import Step
-from tests.actions.scene import Scene, who_may
+from tests.actions.permission_lines import Step
+from tests.actions.scenarios import Scene, who_may
 
 RULES = "rules.set anywhere"
 UNCHECKED = {

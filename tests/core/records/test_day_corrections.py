@@ -35,8 +35,8 @@ from mulin.core.records.days import to_local_date
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Changed, Refusal
 from tests.apps.care import town
-from tests.apps.culture.classes import room
-from tests.apps.election.polls import Poll
+from tests.apps.culture.activity_setup import room
+from tests.apps.election.election_setup import Poll
 from tests.apps.voice.test_rates import Street
 from tests.browsers import signed_in
 from tests.world import NOON, World, build, later

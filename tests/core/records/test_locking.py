@@ -8,7 +8,7 @@ from django.db import connection, connections, transaction
 
 from mulin.core.places.models import Place
 from mulin.core.records.locking import lock_row
-from tests.core.nouns import build
+from tests.core.street_setup import build
 
 
 @pytest.mark.django_db(transaction=True)

@@ -28,7 +28,7 @@ from mulin.core.records.days import record_daily_checksum, to_local_date
 from mulin.core.records.models import Chain, Entry, Once, RetentionRule
 from mulin.core.records.retention import RetentionCategory
 from mulin.core.refusals import Refusal
-from tests.core.nouns import NOW, TODAY, build, client, later, viewer
+from tests.core.street_setup import NOW, TODAY, build, client, later, viewer
 
 BY = Viewer(ref="login:x")
 pytestmark = pytest.mark.django_db

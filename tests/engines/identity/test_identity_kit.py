@@ -8,7 +8,7 @@ import pytest
 
 from mulin.engines.identity import BadFace, Face, Floor, House, Room, favicon, guide, kit, parcel, told
 from mulin.engines.typeset import Drawn, sheet
-from tests.engines.identity.faces import CONTACT, FACE, POINTERS, ROOMS, types
+from tests.engines.identity.sample_branding import CONTACT, FACE, POINTERS, ROOMS, types
 
 
 def drawings():

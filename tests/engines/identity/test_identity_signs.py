@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from mulin.engines.identity import Goal, Line, Pointer, Surroundings, bearing, heads_up, in_order, post, turn
 from mulin.engines.identity.maps import HERE, project_to_panel
-from tests.engines.identity.faces import FACE, POINTERS, types
+from tests.engines.identity.sample_branding import FACE, POINTERS, types
 
 DEGREES = st.integers(0, 359)
 

@@ -9,7 +9,7 @@ import pytest
 
 from mulin.engines.ledger import MemoryStore, PostgresStore, Row, SqliteStore, TornError, audit, post
 from mulin.engines.ledger.store import FLUSH_BATCH_ROWS
-from tests.engines.ledger import banks, city
+from tests.engines.ledger import sample_ledger, stores
 
 
 class FaultError(Exception):
@@ -43,9 +43,9 @@ class Tripwire:
 
 
 COMMANDS = [
-    city.earning("a", city.ANNA, 240, begin=city.NOW - 20 * city.HOUR),
-    city.moving("b", "donate", city.ANNA, city.POOL, 30),
-    city.referring("c", "reversal", "a"),
+    sample_ledger.earning("a", sample_ledger.ANNA, 240, begin=sample_ledger.NOW - 20 * sample_ledger.HOUR),
+    sample_ledger.moving("b", "donate", sample_ledger.ANNA, sample_ledger.POOL, 30),
+    sample_ledger.referring("c", "reversal", "a"),
 ]
 
 
@@ -73,7 +73,7 @@ def trial(store: SqliteStore | PostgresStore, step: int, *, after: bool) -> bool
 
 
 def expected_head() -> tuple[int, str]:
-    store = city.founded(MemoryStore(city.POLICIES))
+    store = sample_ledger.founded(MemoryStore(sample_ledger.POLICIES))
     post(store, COMMANDS)
     return store.head()
 
@@ -83,7 +83,7 @@ def test_a_fault_at_each_statement_on_sqlite(tmp_path: Path, moment: str) -> Non
     steps = 0
     while True:
         steps += 1
-        store = city.founded(banks.sqlite(tmp_path / f"{steps}.db"))
+        store = sample_ledger.founded(stores.sqlite(tmp_path / f"{steps}.db"))
         reached = trial(store, steps, after=moment == "after")
         assert store.head() == expected_head()
         store.connection.close()
@@ -101,8 +101,8 @@ def test_a_fault_at_each_statement_on_postgres(
     steps = 0
     while True:
         steps += 1
-        with banks.schema(postgres_url) as name:
-            store = city.founded(banks.postgres(postgres_url, name, create=True))
+        with stores.schema(postgres_url) as name:
+            store = sample_ledger.founded(stores.postgres(postgres_url, name, create=True))
             reached = trial(store, steps, after=moment == "after")
             assert store.head() == expected_head()
             store.connection.close()
@@ -112,7 +112,7 @@ def test_a_fault_at_each_statement_on_postgres(
 
 
 def test_a_store_that_writes_less_than_it_should_is_caught(tmp_path: Path) -> None:
-    store = city.founded(banks.sqlite(tmp_path / "l.db"))
+    store = sample_ledger.founded(stores.sqlite(tmp_path / "l.db"))
     store.connection.execute("CREATE TRIGGER lose BEFORE UPDATE ON ledger_account BEGIN SELECT RAISE(IGNORE); END")
     before = store.head()
     with pytest.raises(TornError):
@@ -121,7 +121,7 @@ def test_a_store_that_writes_less_than_it_should_is_caught(tmp_path: Path) -> No
 
 
 def test_the_constraints_hold_what_the_engine_promises(tmp_path: Path) -> None:
-    store = city.founded(banks.sqlite(tmp_path / "l.db"))
+    store = sample_ledger.founded(stores.sqlite(tmp_path / "l.db"))
     post(store, COMMANDS[:1])
     row = store.find(["a"])["a"]
     ahead = row._replace(number=store.head()[0] + 1, key="z", visit="other", src_seq=99, dst_seq=99)

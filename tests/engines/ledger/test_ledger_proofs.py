@@ -30,8 +30,8 @@ from mulin.engines.ledger.merkle import (
     is_valid_inclusion_proof,
 )
 from mulin.engines.ledger.row import serialize_row_for_hash
-from tests.engines.ledger import city
-from tests.engines.ledger.city import ANNA, BOB, HOUR, ISSUE, NOW, POOL
+from tests.engines.ledger import sample_ledger
+from tests.engines.ledger.sample_ledger import ANNA, BOB, HOUR, ISSUE, NOW, POOL
 from tests.engines.ledger.workload import Workload
 
 DAY = 24 * HOUR
@@ -39,7 +39,7 @@ DAY = 24 * HOUR
 
 @pytest.fixture
 def store() -> MemoryStore:
-    store = city.founded(MemoryStore(city.POLICIES))
+    store = sample_ledger.founded(MemoryStore(sample_ledger.POLICIES))
     post(store, list(Workload(11).stream(400)))
     return store
 
@@ -96,10 +96,10 @@ def test_a_statement_of_a_day_is_the_replay_of_that_day(store: MemoryStore) -> N
 
 
 def test_a_prefix_and_any_cut_of_a_batch_give_the_same_ledger() -> None:
-    commands = [*city.accounts(), *Workload(3).stream(300)]
+    commands = [*sample_ledger.accounts(), *Workload(3).stream(300)]
     heads = set()
     for cut in (1, 7, 100, len(commands)):
-        store = MemoryStore(city.POLICIES)
+        store = MemoryStore(sample_ledger.POLICIES)
         for start in range(0, len(commands), cut):
             post(store, commands[start : start + cut])
         post(store, commands[:50])
@@ -108,21 +108,21 @@ def test_a_prefix_and_any_cut_of_a_batch_give_the_same_ledger() -> None:
 
 
 def test_hours_lapse_oldest_first() -> None:
-    store = city.founded(MemoryStore(city.POLICIES))
-    post(store, [city.earning("a", ANNA), city.earning("b", ANNA, begin=NOW - 9 * HOUR)])
-    post(store, [city.moving("c", "donate", ANNA, POOL, 70)])
-    rows, policy = list(store.rows()), city.POLICIES[1]
+    store = sample_ledger.founded(MemoryStore(sample_ledger.POLICIES))
+    post(store, [sample_ledger.earning("a", ANNA), sample_ledger.earning("b", ANNA, begin=NOW - 9 * HOUR)])
+    post(store, [sample_ledger.moving("c", "donate", ANNA, POOL, 70)])
+    rows, policy = list(store.rows()), sample_ledger.POLICIES[1]
     assert lapsing(rows, ANNA, NOW + 365 * DAY, policy) == 0
     assert lapsing(rows, ANNA, NOW + 366 * DAY, policy) == 50
     assert lapsing(rows, ANNA, NOW + 999 * DAY, Policy("never", policy.valid_from)) == 0
 
 
 def test_a_certificate_holds_offline_and_a_changed_one_does_not() -> None:
-    store = city.founded(MemoryStore(city.POLICIES))
-    post(store, [city.earning(f"k{n}", ANNA, begin=NOW - n * DAY - 5 * HOUR) for n in range(4)])
-    post(store, [city.earning("other", BOB), city.referring("r", "reversal", "k1")])
-    held = city.earning("held", ANNA, begin=NOW - 20 * HOUR)._replace(pending=NOW + HOUR)
-    post(store, [held, city.referring("s", "settle", "held")])
+    store = sample_ledger.founded(MemoryStore(sample_ledger.POLICIES))
+    post(store, [sample_ledger.earning(f"k{n}", ANNA, begin=NOW - n * DAY - 5 * HOUR) for n in range(4)])
+    post(store, [sample_ledger.earning("other", BOB), sample_ledger.referring("r", "reversal", "k1")])
+    held = sample_ledger.earning("held", ANNA, begin=NOW - 20 * HOUR)._replace(pending=NOW + HOUR)
+    post(store, [held, sample_ledger.referring("s", "settle", "held")])
     rows = list(store.rows())
     printed = seal(rows)
     proof = certificate(rows, f"p{ANNA}", NOW - 30 * DAY, NOW)
@@ -151,11 +151,11 @@ def relinked(rows: list[Row], position: int, **changes: object) -> list[Row]:
 
 
 def test_the_audit_finds_what_a_forger_leaves() -> None:
-    store = city.founded(MemoryStore(city.POLICIES))
-    post(store, [city.earning("a", ANNA), city.earning("b", ANNA, begin=NOW - 20 * HOUR)])
-    post(store, [city.moving("c", "donate", ANNA, POOL, 30), city.referring("d", "reversal", "b")])
+    store = sample_ledger.founded(MemoryStore(sample_ledger.POLICIES))
+    post(store, [sample_ledger.earning("a", ANNA), sample_ledger.earning("b", ANNA, begin=NOW - 20 * HOUR)])
+    post(store, [sample_ledger.moving("c", "donate", ANNA, POOL, 30), sample_ledger.referring("d", "reversal", "b")])
     rows, accounts = list(store.rows()), store.accounts()
-    first = len(city.accounts())
+    first = len(sample_ledger.accounts())
 
     def found(journal: list[Row], balances: list[object] = accounts) -> set[str]:
         return {finding.code for finding in audit(journal, balances)}

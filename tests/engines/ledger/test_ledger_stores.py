@@ -12,13 +12,14 @@ import pytest
 
 from mulin.engines.ledger import MemoryStore, PostgresStore, SqliteStore, audit, post
 from mulin.engines.ledger.schema import build_create_triggers_sql, build_drop_triggers_sql
-from tests.engines.ledger import banks, city
+from tests.engines.ledger import sample_ledger
+from tests.engines.ledger import stores as ledger_stores
 from tests.engines.ledger.workload import Workload
 
 
 def feed(store: object, seed: int, batches: int) -> tuple[list[object], tuple[int, str], list[object], list[object]]:
     """Single commands, batches and chains from one seed."""
-    work, answers = Workload(seed), [post(store, city.accounts())]
+    work, answers = Workload(seed), [post(store, sample_ledger.accounts())]
     for position in range(batches):
         size = (1, 1, 7, 3)[position % 4]
         answers.append(post(store, list(work.stream(size)), [(0, 3)] if position % 4 == 3 else ()))
@@ -26,13 +27,13 @@ def feed(store: object, seed: int, batches: int) -> tuple[list[object], tuple[in
 
 
 def test_the_three_stores_answer_alike(tmp_path: Path, postgres_url: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    expected = feed(MemoryStore(city.POLICIES), 5, 200)
+    expected = feed(MemoryStore(sample_ledger.POLICIES), 5, 200)
     monkeypatch.setattr(
         "mulin.engines.ledger.store.FLUSH_BATCH_ROWS", 2
     )  # a batch is written in parts, which nobody can tell
-    assert feed(banks.sqlite(tmp_path / "l.db"), 5, 200) == expected
-    with banks.schema(postgres_url) as name:
-        store = banks.postgres(postgres_url, name, create=True)
+    assert feed(ledger_stores.sqlite(tmp_path / "l.db"), 5, 200) == expected
+    with ledger_stores.schema(postgres_url) as name:
+        store = ledger_stores.postgres(postgres_url, name, create=True)
         assert feed(store, 5, 200) == expected
         assert audit(store.rows(), store.accounts(), store.head()) == []
         store.connection.close()
@@ -45,19 +46,19 @@ def test_rare_characters_and_a_key_seen_twice(
 ) -> None:
     monkeypatch.setattr("mulin.engines.ledger.store.FLUSH_BATCH_ROWS", part)
     rare = "\u200b'\"\\%s{}\n\r\t\x01\x7f\u2028\\n,null\\"
-    with banks.schema(postgres_url) as name:
+    with ledger_stores.schema(postgres_url) as name:
         stores = (
-            MemoryStore(city.POLICIES),
-            banks.sqlite(tmp_path / "l.db"),
-            banks.postgres(postgres_url, name, create=True),
+            MemoryStore(sample_ledger.POLICIES),
+            ledger_stores.sqlite(tmp_path / "l.db"),
+            ledger_stores.postgres(postgres_url, name, create=True),
         )
         heads = set()
         for store in stores:
-            city.founded(store)
-            command = city.earning("钥-𠮷𪚥", city.ANNA, served=rare)
-            later = city.moving("null", "donate", city.ANNA, city.POOL, 30)
+            sample_ledger.founded(store)
+            command = sample_ledger.earning("钥-𠮷𪚥", sample_ledger.ANNA, served=rare)
+            later = sample_ledger.moving("null", "donate", sample_ledger.ANNA, sample_ledger.POOL, 30)
             answers = post(store, [command, command, later])
-            assert [city.code(result) for result in answers] == ["Posted", "Exists", "Posted"]
+            assert [sample_ledger.code(result) for result in answers] == ["Posted", "Exists", "Posted"]
             assert store.find(["钥-𠮷𪚥"])["钥-𠮷𪚥"].served == rare
             assert audit(store.rows(), store.accounts(), store.head()) == []
             heads.add(store.head())
@@ -66,7 +67,7 @@ def test_rare_characters_and_a_key_seen_twice(
 
 
 def test_sqlite_journal_is_append_only(tmp_path: Path) -> None:
-    store = city.founded(banks.sqlite(tmp_path / "l.db"))
+    store = sample_ledger.founded(ledger_stores.sqlite(tmp_path / "l.db"))
     run = store.connection.execute
     for statement in (
         "UPDATE ledger_row SET minutes = 9 WHERE number = 1",
@@ -90,8 +91,8 @@ def test_sqlite_journal_is_append_only(tmp_path: Path) -> None:
 
 
 def test_postgres_journal_is_append_only(postgres_url: str) -> None:
-    with banks.schema(postgres_url) as name:
-        store = city.founded(banks.postgres(postgres_url, name, create=True))
+    with ledger_stores.schema(postgres_url) as name:
+        store = sample_ledger.founded(ledger_stores.postgres(postgres_url, name, create=True))
         for statement in (
             "UPDATE ledger_row SET minutes = 9 WHERE number = 1",
             "DELETE FROM ledger_row",
@@ -104,26 +105,26 @@ def test_postgres_journal_is_append_only(postgres_url: str) -> None:
 
 
 def test_a_post_joins_the_transaction_of_the_caller(tmp_path: Path, postgres_url: str) -> None:
-    with banks.schema(postgres_url) as name:
-        for store in (banks.sqlite(tmp_path / "l.db"), banks.postgres(postgres_url, name, create=True)):
-            city.founded(store)
+    with ledger_stores.schema(postgres_url) as name:
+        for store in (ledger_stores.sqlite(tmp_path / "l.db"), ledger_stores.postgres(postgres_url, name, create=True)):
+            sample_ledger.founded(store)
             before = store.head()
             store.connection.execute("BEGIN")
-            assert city.code(post(store, [city.earning("a", city.ANNA)])[0]) == "Posted"
+            assert sample_ledger.code(post(store, [sample_ledger.earning("a", sample_ledger.ANNA)])[0]) == "Posted"
             store.connection.execute("ROLLBACK")
             assert (store.head(), store.find(["a"])) == (before, {})
             store.connection.close()
 
 
 def test_a_connection_that_does_not_commit_by_itself(postgres_url: str) -> None:
-    with banks.schema(postgres_url) as name:
-        city.founded(banks.postgres(postgres_url, name, create=True))
+    with ledger_stores.schema(postgres_url) as name:
+        sample_ledger.founded(ledger_stores.postgres(postgres_url, name, create=True))
         with psycopg.connect(postgres_url, options=f"-c search_path={name}") as connection:
-            store = PostgresStore(connection, city.POLICIES)
-            assert city.code(post(store, [city.earning("a", city.ANNA)])[0]) == "Posted"
+            store = PostgresStore(connection, sample_ledger.POLICIES)
+            assert sample_ledger.code(post(store, [sample_ledger.earning("a", sample_ledger.ANNA)])[0]) == "Posted"
             assert connection.info.transaction_status == psycopg.pq.TransactionStatus.IDLE
         with psycopg.connect(postgres_url, options=f"-c search_path={name}") as connection:
-            assert "a" in PostgresStore(connection, city.POLICIES).find(["a"])
+            assert "a" in PostgresStore(connection, sample_ledger.POLICIES).find(["a"])
 
 
 def test_the_engine_needs_no_driver() -> None:
@@ -137,7 +138,7 @@ def test_the_engine_needs_no_driver() -> None:
 
 
 def test_sqlite_needs_the_tables_only_once(tmp_path: Path) -> None:
-    city.founded(banks.sqlite(tmp_path / "l.db"))
-    again = banks.sqlite(tmp_path / "l.db")
+    sample_ledger.founded(ledger_stores.sqlite(tmp_path / "l.db"))
+    again = ledger_stores.sqlite(tmp_path / "l.db")
     assert isinstance(again, SqliteStore)
-    assert again.head()[0] == len(city.accounts())
+    assert again.head()[0] == len(sample_ledger.accounts())

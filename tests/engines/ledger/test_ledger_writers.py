@@ -14,7 +14,7 @@ import psycopg
 import pytest
 
 from mulin.engines.ledger import Exists, Posted, PostgresStore, SqliteStore, audit, post
-from tests.engines.ledger import banks, city
+from tests.engines.ledger import sample_ledger, stores
 from tests.engines.ledger.writer import PEOPLE, Bank, Job, commands
 
 WRITERS = 3
@@ -29,8 +29,8 @@ def start(bank: Bank, job: Job) -> subprocess.Popen:
 
 
 def populate(store: SqliteStore | PostgresStore) -> None:
-    city.founded(store)
-    people = [city.opening(100 + n, floor=-10_000_000) for n in range(PEOPLE)]
+    sample_ledger.founded(store)
+    people = [sample_ledger.opening(100 + n, floor=-10_000_000) for n in range(PEOPLE)]
     post(store, people)
 
 
@@ -56,7 +56,7 @@ def together(bank: Bank, folder: Path, count: int) -> list[Path]:
 
 
 def test_writers_together_on_sqlite(tmp_path: Path) -> None:
-    store = banks.sqlite(tmp_path / "l.db")
+    store = stores.sqlite(tmp_path / "l.db")
     populate(store)
     files = together(Bank("sqlite", str(tmp_path / "l.db")), tmp_path, 40)
     assert len(keys(files)) == 40 * WRITERS
@@ -64,8 +64,8 @@ def test_writers_together_on_sqlite(tmp_path: Path) -> None:
 
 
 def test_writers_together_on_postgres(postgres_url: str, tmp_path: Path) -> None:
-    with banks.schema(postgres_url) as name:
-        store = banks.postgres(postgres_url, name, create=True)
+    with stores.schema(postgres_url) as name:
+        store = stores.postgres(postgres_url, name, create=True)
         populate(store)
         files = together(Bank("postgres", postgres_url, name), tmp_path, 40)
         assert len(keys(files)) == 40 * WRITERS
@@ -111,13 +111,13 @@ def run_kills(bank: Bank, folder: Path, *, seed: int, kills: int) -> None:
 
 
 def test_killed_writers_on_sqlite(tmp_path: Path) -> None:
-    populate(banks.sqlite(tmp_path / "l.db"))
+    populate(stores.sqlite(tmp_path / "l.db"))
     run_kills(Bank("sqlite", str(tmp_path / "l.db")), tmp_path, seed=3, kills=2)
 
 
 def test_killed_writers_on_postgres(postgres_url: str, tmp_path: Path) -> None:
-    with banks.schema(postgres_url) as name:
-        populate(banks.postgres(postgres_url, name, create=True))
+    with stores.schema(postgres_url) as name:
+        populate(stores.postgres(postgres_url, name, create=True))
         run_kills(Bank("postgres", postgres_url, name), tmp_path, seed=4, kills=2)
 
 
@@ -126,7 +126,7 @@ def test_five_hundred_kills_on_sqlite(tmp_path: Path) -> None:
     for seed in range(50):
         folder = tmp_path / str(seed)
         folder.mkdir()
-        populate(banks.sqlite(folder / "l.db"))
+        populate(stores.sqlite(folder / "l.db"))
         run_kills(Bank("sqlite", str(folder / "l.db")), folder, seed=seed, kills=10)
 
 
@@ -135,20 +135,20 @@ def test_five_hundred_kills_on_postgres(postgres_url: str, tmp_path: Path) -> No
     for seed in range(50):
         folder = tmp_path / str(seed)
         folder.mkdir()
-        with banks.schema(postgres_url) as name:
-            populate(banks.postgres(postgres_url, name, create=True))
+        with stores.schema(postgres_url) as name:
+            populate(stores.postgres(postgres_url, name, create=True))
             run_kills(Bank("postgres", postgres_url, name), folder, seed=seed, kills=10)
 
 
 @pytest.mark.soak
 def test_a_backend_that_is_terminated(postgres_url: str) -> None:
-    with banks.schema(postgres_url) as name:
-        keeper = banks.postgres(postgres_url, name, create=True)
+    with stores.schema(postgres_url) as name:
+        keeper = stores.postgres(postgres_url, name, create=True)
         populate(keeper)
         for n in range(100):
-            store = banks.postgres(postgres_url, name)
+            store = stores.postgres(postgres_url, name)
             store.connection.execute("BEGIN")
-            post(store, [city.moving(f"t{n}", "donate", 100 + n % PEOPLE, city.POOL, 5)])
+            post(store, [sample_ledger.moving(f"t{n}", "donate", 100 + n % PEOPLE, sample_ledger.POOL, 5)])
             keeper.connection.execute("SELECT pg_terminate_backend(%s, 2000)", (store.connection.info.backend_pid,))
             with pytest.raises(psycopg.OperationalError):
                 store.connection.execute("COMMIT")

@@ -6,9 +6,9 @@ import random
 from collections.abc import Iterator
 
 from mulin.engines.ledger import Command
-from tests.engines.ledger import city
+from tests.engines.ledger import sample_ledger
 
-PEOPLE = (city.ANNA, city.BOB, city.CLEO, city.DORA)
+PEOPLE = (sample_ledger.ANNA, sample_ledger.BOB, sample_ledger.CLEO, sample_ledger.DORA)
 
 
 class Workload:
@@ -20,7 +20,7 @@ class Workload:
         self.sent: list[Command] = []
         self.keys: list[str] = []
         self.earned: list[str] = []
-        self.clock = city.NOW
+        self.clock = sample_ledger.NOW
         self.counter = 0
 
     def _key(self) -> str:
@@ -53,9 +53,11 @@ class Workload:
     def _earn(self) -> Command:
         draw, helper = self.random, self.random.choice(self.people)
         minutes = draw.choice((15, 30, 60, 90, 120))
-        begin = self.clock - draw.randrange(1, 40) * 2 * city.HOUR
+        begin = self.clock - draw.randrange(1, 40) * 2 * sample_ledger.HOUR
         served = draw.choice(("elder", "widow", f"p{draw.choice(self.people)}"))
-        command = city.earning(self._key(), helper, minutes, begin=begin, served=served)._replace(at=self.clock)
+        command = sample_ledger.earning(self._key(), helper, minutes, begin=begin, served=served)._replace(
+            at=self.clock
+        )
         if draw.random() < 0.15 and self.keys:
             command = command._replace(visit=command.visit._replace(id=f"v-{self._known()}"))
         self.earned.append(command.key)
@@ -69,30 +71,30 @@ class Workload:
         kind, src, dst = draw.choice(
             (
                 ("gift", one, two),
-                ("redeem", one, city.ISSUE),
-                ("redeem", one, city.ISSUE),
-                ("redeem", one, city.ISSUE),
+                ("redeem", one, sample_ledger.ISSUE),
+                ("redeem", one, sample_ledger.ISSUE),
+                ("redeem", one, sample_ledger.ISSUE),
                 ("exchange", two, one),
-                ("clear", city.ISSUE, city.PARTNER),
-                ("clear", city.PARTNER, city.ISSUE),
-                ("donate", one, city.POOL),
-                ("grant", city.POOL, one),
-                ("send", one, city.PARTNER),
-                ("receive", city.PARTNER, one),
-                ("issue", city.ISSUE, city.FUND),
-                ("grant", city.FUND, one),
-                ("repay", one, city.DEBT),
-                ("writeoff", city.ISSUE, one),
-                ("lapse", one, city.ISSUE),
-                ("earn", city.ISSUE, one),
+                ("clear", sample_ledger.ISSUE, sample_ledger.PARTNER),
+                ("clear", sample_ledger.PARTNER, sample_ledger.ISSUE),
+                ("donate", one, sample_ledger.POOL),
+                ("grant", sample_ledger.POOL, one),
+                ("send", one, sample_ledger.PARTNER),
+                ("receive", sample_ledger.PARTNER, one),
+                ("issue", sample_ledger.ISSUE, sample_ledger.FUND),
+                ("grant", sample_ledger.FUND, one),
+                ("repay", one, sample_ledger.DEBT),
+                ("writeoff", sample_ledger.ISSUE, one),
+                ("lapse", one, sample_ledger.ISSUE),
+                ("earn", sample_ledger.ISSUE, one),
             )
         )
         pending = self.clock + draw.randrange(-5, 9000) if draw.random() < 0.3 else None
         if kind == "exchange":
-            begin = self.clock - draw.randrange(1, 90) * city.HOUR
-            evidence = city.visit(f"x{self.counter}", one, f"p{two}", begin, 60)
-            return city.moving(self._key(), kind, src, dst, 60, at=self.clock, visit=evidence)
-        return city.moving(
+            begin = self.clock - draw.randrange(1, 90) * sample_ledger.HOUR
+            evidence = sample_ledger.visit(f"x{self.counter}", one, f"p{two}", begin, 60)
+            return sample_ledger.moving(self._key(), kind, src, dst, 60, at=self.clock, visit=evidence)
+        return sample_ledger.moving(
             self._key(), kind, src, dst, draw.choice((0, 5, 60, 60, 200, 300)),
             at=self.clock, pending=pending, relation=draw.choice(("parent", "friend")), age=draw.choice((50, 70)),
         )  # fmt: skip
@@ -100,12 +102,12 @@ class Workload:
     def _reverse(self) -> Command:
         approver = self.random.choice(("chair", "chair", "clerk"))
         target = self.random.choice(self.earned[-30:]) if self.earned and self.random.random() < 0.6 else self._known()
-        return city.referring(self._key(), "reversal", target, at=self.clock, approved_by=approver)
+        return sample_ledger.referring(self._key(), "reversal", target, at=self.clock, approved_by=approver)
 
     def _second(self) -> Command:
         kind = self.random.choice(("settle", "settle", "void", "expire"))
-        return city.referring(self._key(), kind, self._known(), at=self.clock)
+        return sample_ledger.referring(self._key(), kind, self._known(), at=self.clock)
 
     def _account(self) -> Command:
         kind = self.random.choice(("freeze", "thaw", "thaw", "close"))
-        return city.referring(self._key(), kind, "x", src=self.random.choice(self.people), settles=None)
+        return sample_ledger.referring(self._key(), kind, "x", src=self.random.choice(self.people), settles=None)

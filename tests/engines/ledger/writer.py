@@ -10,10 +10,10 @@ from pathlib import Path
 from typing import NamedTuple
 
 from mulin.engines.ledger import Command, Exists, Posted, PostgresStore, SqliteStore, Turnstile, post
-from tests.engines.ledger import banks, city
+from tests.engines.ledger import sample_ledger, stores
 
 PEOPLE = 20
-UNCAPPED = (replace(city.POLICIES[1], store_cap=None),)  # so that no transfer under load is ever refused
+UNCAPPED = (replace(sample_ledger.POLICIES[1], store_cap=None),)  # so that no transfer under load is ever refused
 
 
 class Bank(NamedTuple):
@@ -26,8 +26,8 @@ class Bank(NamedTuple):
     def store(self) -> SqliteStore | PostgresStore:
         """A store on a connection of its own."""
         if self.mode == "sqlite":
-            return banks.sqlite(Path(self.where), UNCAPPED)
-        return banks.postgres(self.where, self.schema, policies=UNCAPPED)
+            return stores.sqlite(Path(self.where), UNCAPPED)
+        return stores.postgres(self.where, self.schema, policies=UNCAPPED)
 
 
 class Job(NamedTuple):
@@ -44,7 +44,9 @@ def commands(seed: int, writer: int, count: int) -> Iterator[Command]:
     draw = random.Random(seed * 1000 + writer)  # noqa: S311 - seeded on purpose
     for number in range(count):
         src, dst = draw.sample(range(100, 100 + PEOPLE), 2)
-        yield city.moving(f"{seed}-{writer}-{number}", "gift", src, dst, draw.randrange(1, 60), relation="parent")
+        yield sample_ledger.moving(
+            f"{seed}-{writer}-{number}", "gift", src, dst, draw.randrange(1, 60), relation="parent"
+        )
 
 
 def main(bank: Bank, job: Job) -> None:

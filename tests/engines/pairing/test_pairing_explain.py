@@ -19,7 +19,7 @@ from mulin.engines.pairing import (
     solve,
     verify,
 )
-from tests.engines.pairing.towns import reference, town
+from tests.engines.pairing.sample_problems import reference, town
 
 DAY = date(2026, 5, 1)
 FIT = date(2027, 1, 1)

@@ -8,7 +8,7 @@ import numpy as np
 import pytest
 
 from mulin.engines.pairing import Plan, Problem, repair, solve, verify
-from tests.engines.pairing.towns import reference, town
+from tests.engines.pairing.sample_problems import reference, town
 
 TOWNS = [(30, 25, 8), (15, 30, 6), (60, 60, 10)]
 

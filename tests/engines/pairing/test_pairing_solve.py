@@ -9,7 +9,7 @@ import numpy as np
 import pytest
 
 from mulin.engines.pairing import Problem, solve, verify
-from tests.engines.pairing.towns import greedy, reference, town
+from tests.engines.pairing.sample_problems import greedy, reference, town
 
 SIZES = [(4, 6, 3), (10, 8, 4), (12, 30, 6), (40, 40, 12), (3, 30, 3), (60, 40, 20)]
 

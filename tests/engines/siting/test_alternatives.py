@@ -4,7 +4,7 @@ import numpy as np
 import pytest
 
 from mulin.engines import siting
-from tests.engines.siting.questions import every_choice, walks
+from tests.engines.siting.sample_problems import every_choice, walks
 from tests.engines.siting.test_capacitated import transport
 from tests.engines.siting.test_equity import ede
 

@@ -7,7 +7,7 @@ import pytest
 from scipy.optimize import linprog
 
 from mulin.engines import siting
-from tests.engines.siting.questions import every_choice, walks
+from tests.engines.siting.sample_problems import every_choice, walks
 
 
 def transport(cost, demand, capacity, choice):

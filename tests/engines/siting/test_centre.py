@@ -3,7 +3,7 @@ from dataclasses import replace
 import pytest
 
 from mulin.engines import siting
-from tests.engines.siting.questions import least, walks
+from tests.engines.siting.sample_problems import least, walks
 
 
 @pytest.mark.parametrize("seed", range(15))

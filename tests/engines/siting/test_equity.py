@@ -6,7 +6,7 @@ import pytest
 from mulin.engines import siting
 from mulin.engines.siting import relaxation
 from mulin.engines.siting.kernel import load_c_kernel
-from tests.engines.siting.questions import least, street_matrix, walks
+from tests.engines.siting.sample_problems import least, street_matrix, walks
 
 
 def ede(cost, people, kappa, choice):

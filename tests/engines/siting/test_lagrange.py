@@ -13,7 +13,7 @@ from mulin.engines.siting.lagrange import (
 )
 from mulin.engines.siting.local_search import compute_swap_savings, run_local_search
 from mulin.engines.siting.problem import build_median_problem
-from tests.engines.siting.questions import every_choice, walks
+from tests.engines.siting.sample_problems import every_choice, walks
 
 
 @pytest.mark.parametrize("seed", range(15))

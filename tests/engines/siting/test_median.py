@@ -10,7 +10,7 @@ from scipy.optimize import Bounds, LinearConstraint, milp
 from mulin.engines import siting
 from mulin.engines.siting.problem import build_median_problem
 from mulin.project.bench.siting import read_pmedian_file
-from tests.engines.siting.questions import least, street_matrix, walks
+from tests.engines.siting.sample_problems import least, street_matrix, walks
 
 
 @pytest.mark.parametrize("seed", range(40))

@@ -9,7 +9,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from mulin.engines.text import Example, Model, ModelError, categorise, train
-from tests.engines.text.street import ISSUES, message, messages
+from tests.engines.text.sample_messages import ISSUES, message, messages
 
 
 @pytest.fixture(scope="module")

@@ -6,7 +6,7 @@ import scipy.sparse as sp
 
 from mulin.engines.text.neighbours import build_neighbour_graph
 from mulin.engines.text.tfidf import build_message_vectors
-from tests.engines.text.street import messages
+from tests.engines.text.sample_messages import messages
 
 
 @pytest.mark.parametrize("count", [0, 1, 3])

@@ -3,7 +3,7 @@
 import pytest
 
 from mulin.engines.text import Index
-from tests.engines.text.street import messages
+from tests.engines.text.sample_messages import messages
 
 
 def filled(count: int = 80) -> Index:

@@ -6,7 +6,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from mulin.engines.text import Gazetteer, Message, topics
-from tests.engines.text.street import messages
+from tests.engines.text.sample_messages import messages
 
 DAY = datetime(2031, 3, 1, tzinfo=UTC)
 MIXER = ["搅拌站彻夜轰鸣", "搅拌站粉尘呛人", "旁边建了搅拌站", "搅拌站噪音太大", "搅拌站灰尘落满阳台", "反对建搅拌站"]

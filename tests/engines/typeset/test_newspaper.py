@@ -21,7 +21,7 @@ from mulin.engines.typeset.newspaper import story as story_module
 from mulin.engines.typeset.newspaper.rendering import measure_last_line_positions
 from mulin.project.bench.press import FILLERS, PAPER, draw_street_photo, generate_articles
 from tests.engines.typeset.pdf_text import TOFU, text_of
-from tests.engines.typeset.test_paper_press import HOSTILE
+from tests.engines.typeset.test_paper_rendering import HOSTILE
 
 ISSUE = generate_articles(12)
 MIXED = "睦邻了，。：！？“”（）、…—0571 Wi-Fi%·AGHgyé’"

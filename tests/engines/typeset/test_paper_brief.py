@@ -5,7 +5,7 @@ import re
 import pytest
 
 from mulin.engines.typeset import BadSheet, Section, sheet
-from tests.engines.typeset import papers
+from tests.engines.typeset import sample_documents
 from tests.engines.typeset.pdf_text import text_of
 
 
@@ -14,7 +14,7 @@ def read(piece):
 
 
 def test_the_order_is_title_asked_figures_evidence():
-    text = read(papers.brief(answered="区住建局答复", answer="列入了。"))
+    text = read(sample_documents.brief(answered="区住建局答复", answer="列入了。"))
     order = [
         "BG-2026-000002-7",
         "老小区的楼道灯",
@@ -38,7 +38,7 @@ def test_bars_are_shares_of_the_longest():
 
 def test_every_row_of_a_long_one_is_printed():
     rows = [[f"GH-2026-{n:06d}-7", f"第{n}件", "桂花新村社区", f"{n} 次"] for n in range(120)]
-    printed = sheet("brief", papers.brief(sections=[Section("根据", "matters", rows)]))
+    printed = sheet("brief", sample_documents.brief(sections=[Section("根据", "matters", rows)]))
     text = re.sub(r"\s", "", text_of(printed.pdf))
     assert printed.pages > 2
     assert all(f"第{n}件" in text for n in range(120))
@@ -62,4 +62,4 @@ def test_rows_that_do_not_fit_their_way_are_refused(way, rows):
 @pytest.mark.parametrize("changes", [{"title": ""}, {"ask": ""}, {"link": "mulin"}, {"phone": "x"}, {"number": "一"}])
 def test_what_is_wrong_is_refused(changes):
     with pytest.raises(BadSheet):
-        papers.brief(**changes)
+        sample_documents.brief(**changes)

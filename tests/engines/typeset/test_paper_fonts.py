@@ -6,7 +6,7 @@ import pytest
 
 from mulin.engines.typeset import FontBook, NoFont, fonts, sheet
 from mulin.engines.typeset.fonts import SANS, SERIF
-from tests.engines.typeset import papers
+from tests.engines.typeset import sample_documents
 
 
 def test_without_chinese_faces_the_message_names_the_package(tmp_path):
@@ -20,7 +20,7 @@ def test_a_folder_of_faces_is_enough():
         Path(face.path).parent for face in machine.handle.fonts() if face.path and face.family in SERIF + SANS
     )
     book = FontBook([folder], system=False)
-    assert sheet("letter", papers.letter(), book=book).pages == 1
+    assert sheet("letter", sample_documents.letter(), book=book).pages == 1
     assert book.covers("睦邻").all()
 
 

@@ -25,7 +25,7 @@ from mulin.engines.typeset import (
     Table,
     sheet,
 )
-from tests.engines.typeset import papers
+from tests.engines.typeset import sample_documents
 from tests.engines.typeset.pdf_text import sizes_of, text_of
 from tests.engines.typeset.test_paper_sheets import read, size_mm
 
@@ -39,7 +39,7 @@ def in_order(text, *parts):
 
 @pytest.mark.parametrize(("paper", "size"), [("A4", (210, 297)), ("A3", (297, 420))])
 def test_a_notice_says_what_when_where_who_and_how_on_one_page(paper, size):
-    printed = sheet("poster", papers.poster(paper=paper))
+    printed = sheet("poster", sample_documents.poster(paper=paper))
     assert (printed.pages, printed.missing, size_mm(printed.pdf)) == (1, (), size)
     text = re.sub(r"\s", "", text_of(printed.pdf))
     assert in_order(
@@ -53,7 +53,7 @@ def test_a_notice_says_what_when_where_who_and_how_on_one_page(paper, size):
 def test_when_and_where_are_the_largest_words_below_the_title():
     facts = [("时间", "七点")]
     large, plain = (
-        sorted(sizes_of(sheet("poster", papers.poster(blocks=[Facts(facts, large=on)], title="车")).pdf))
+        sorted(sizes_of(sheet("poster", sample_documents.poster(blocks=[Facts(facts, large=on)], title="车")).pdf))
         for on in (True, False)
     )
     assert pytest.approx(large[-2]) == 21 * 1.3
@@ -62,12 +62,16 @@ def test_when_and_where_are_the_largest_words_below_the_title():
 
 def test_a_poster_is_set_as_large_as_its_page_allows_and_a_long_one_runs_on():
     sizes = [
-        {size for size in sizes_of(sheet("poster", papers.poster(blocks=[Paragraph("车位。" * n)])).pdf) if size < 22}
+        {
+            size
+            for size in sizes_of(sheet("poster", sample_documents.poster(blocks=[Paragraph("车位。" * n)])).pdf)
+            if size < 22
+        }
         for n in (20, 260)
     ]
     assert max(sizes[0]) == 21
     assert max(sizes[1]) < 19
-    printed = sheet("poster", papers.poster(blocks=[Paragraph("车位不够。" * 900)]))
+    printed = sheet("poster", sample_documents.poster(blocks=[Paragraph("车位不够。" * 900)]))
     text = text_of(printed.pdf)
     assert printed.pages > 1
     assert text.count("K7QM-2XPD-9R4T") == printed.pages
@@ -82,11 +86,11 @@ def test_whom_to_turn_to_stays_on_one_page_under_the_mark_of_a_community_too(sen
     people = [Face("桂明月", "社工", hours), Face("纪文竹", "网格员", hours), Face("贺敏", "来帮您的人", hours[:1])]
     said = Paragraph("来帮忙的人。" * sentences)
     blocks = [Faces(people), Facts([("社区值班", "000-0000-0102")], large=True), said]
-    assert sheet("poster", papers.poster(title="有事找谁", blocks=blocks), look=look).pages == 1
+    assert sheet("poster", sample_documents.poster(title="有事找谁", blocks=blocks), look=look).pages == 1
 
 
 def test_a_result_gives_the_decision_the_figures_and_who_does_what_by_when():
-    text = read("poster", papers.result())
+    text = read("poster", sample_documents.result())
     assert in_order(text, "通过：划出四十个车位", "过半数是10人", "赞成14", "反对3", "弃权1", "划车位线", "12月20日")
 
 
@@ -94,19 +98,19 @@ def test_people_to_turn_to_stand_with_a_face_or_the_first_character_of_their_nam
     photo = io.BytesIO()
     Image.new("RGB", (60, 60), "tan").save(photo, "JPEG")
     people = [Face("林小桂", "社工", ["000-0001", "周一到周五"], photo.getvalue()), Face("王桂芳", "楼组长")]
-    printed = sheet("poster", papers.poster(blocks=[Faces(people)]))
+    printed = sheet("poster", sample_documents.poster(blocks=[Faces(people)]))
     text = re.sub(r"\s", "", text_of(printed.pdf))
     assert in_order(text, "林小桂社工", "000-0001", "周一到周五", "王王桂芳楼组长")
     assert b"/Subtype /Image" in printed.pdf or b"/Subtype/Image" in printed.pdf
 
 
 def test_what_was_promised_stands_beside_what_was_done():
-    text = read("poster", papers.kept())
+    text = read("poster", sample_documents.kept())
     assert in_order(text, "我们答应的", "做到了没有", "划车位线", "做到了，12月18日", "装道闸", "还没做，晚了5天")
 
 
 def test_minutes_have_the_form_of_minutes():
-    printed = sheet("record", papers.minutes())
+    printed = sheet("record", sample_documents.minutes())
     text = re.sub(r"\s", "", text_of(printed.pdf))
     assert printed.pages == 1
     assert in_order(
@@ -133,7 +137,7 @@ def test_minutes_have_the_form_of_minutes():
 
 
 def test_a_long_record_has_its_name_and_its_fingerprint_on_every_page():
-    printed = sheet("record", papers.record(blocks=[Paragraph("有人说车位不够。" * 600)]))
+    printed = sheet("record", sample_documents.record(blocks=[Paragraph("有人说车位不够。" * 600)]))
     text = re.sub(r"\s", "", text_of(printed.pdf))
     assert printed.pages > 2
     assert text.count("0123456789ab") == printed.pages
@@ -143,7 +147,10 @@ def test_a_long_record_has_its_name_and_its_fingerprint_on_every_page():
 
 def test_a_row_to_write_in_is_as_high_as_asked():
     low, high = (
-        sheet("record", papers.record(blocks=[Table([Column("票"), Column("张数")], [["赞成", ""]] * 8, row_mm=mm)]))
+        sheet(
+            "record",
+            sample_documents.record(blocks=[Table([Column("票"), Column("张数")], [["赞成", ""]] * 8, row_mm=mm)]),
+        )
         for mm in (0, 60)
     )
     assert (low.pages, high.pages) == (1, 3)
@@ -151,28 +158,30 @@ def test_a_row_to_write_in_is_as_high_as_asked():
 
 def test_a_row_to_write_in_grows_round_a_long_text():
     table = Table([Column("姓名"), Column("票", 3)], [["买买提" * 12, ""]] * 10, row_mm=12)
-    assert sheet("record", papers.record(blocks=[table])).pages == 2
+    assert sheet("record", sample_documents.record(blocks=[table])).pages == 2
 
 
 def test_eight_ballots_to_a_page_each_like_the_other():
-    printed = sheet("ballot", [papers.ballot()] * 21)
+    printed = sheet("ballot", [sample_documents.ballot()] * 21)
     text = re.sub(r"\s", "", text_of(printed.pdf))
     assert (printed.pages, size_mm(printed.pdf)) == (3, (210, 297))
     assert text.count("划出四十个车位") == text.count("赞成反对弃权") == text.count("表决票") == 21
     with pytest.raises(TypeError):
-        papers.ballot(serial="7")
+        sample_documents.ballot(serial="7")
 
 
-@pytest.mark.parametrize("motion", ["车" * 240, papers.ENGLISH * 3, "W" * 240])
+@pytest.mark.parametrize("motion", ["车" * 240, sample_documents.ENGLISH * 3, "W" * 240])
 def test_the_longest_motion_stays_on_its_ballot(motion):
-    long = papers.ballot(motion=motion, community=papers.ENGLISH, meeting=papers.ENGLISH, options=["同意这样划"] * 6)
+    long = sample_documents.ballot(
+        motion=motion, community=sample_documents.ENGLISH, meeting=sample_documents.ENGLISH, options=["同意这样划"] * 6
+    )
     printed = sheet("ballot", [long] * 8)
     assert printed.pages == 1
     assert read("ballot", long).count(re.sub(r"\s", "", motion)) == 1
 
 
 def test_four_slips_to_speak_to_a_page_each_with_its_number():
-    printed = sheet("small_form", [papers.small_form(serial=str(n)) for n in range(1, 6)])
+    printed = sheet("small_form", [sample_documents.small_form(serial=str(n)) for n in range(1, 6)])
     text = re.sub(r"\s", "", text_of(printed.pdf))
     assert printed.pages == 2
     assert all(f"发言条{n}" in text for n in range(1, 6))
@@ -181,8 +190,10 @@ def test_four_slips_to_speak_to_a_page_each_with_its_number():
 
 @pytest.mark.parametrize("lines", [1, 9])
 def test_a_full_slip_stays_on_its_quarter(lines):
-    full = papers.small_form(
-        fields=[Blank("想说的话", lines)], rule=papers.ENGLISH + "每人两次。" * 6, community=papers.ENGLISH
+    full = sample_documents.small_form(
+        fields=[Blank("想说的话", lines)],
+        rule=sample_documents.ENGLISH + "每人两次。" * 6,
+        community=sample_documents.ENGLISH,
     )
     assert sheet("small_form", [full] * 4).pages == 1
 
@@ -190,9 +201,9 @@ def test_a_full_slip_stays_on_its_quarter(lines):
 @pytest.mark.parametrize("blocks", [[], ["文字"], [Heading("")], [Space("画", 30)]])
 def test_what_is_no_block_is_refused(blocks):
     with pytest.raises(BadSheet):
-        papers.poster(blocks=blocks)
+        sample_documents.poster(blocks=blocks)
     with pytest.raises(BadSheet):
-        papers.record(blocks=blocks)
+        sample_documents.record(blocks=blocks)
 
 
 @pytest.mark.parametrize(
@@ -213,19 +224,19 @@ def test_what_is_no_block_is_refused(blocks):
         lambda: Table([Column("甲")], [["一"]], row_mm=500),
         lambda: Table([Column("甲", 0)], [["一"]]),
         lambda: Table([Column("")], [["一"]]),
-        lambda: papers.poster(paper="A5"),
-        lambda: papers.poster(kind=""),
-        lambda: papers.poster(day_code="不是码"),
-        lambda: papers.record(link="mulin"),
-        lambda: papers.ballot(motion="车" * 241),
-        lambda: papers.ballot(motion=""),
-        lambda: papers.ballot(options=["赞成"]),
-        lambda: papers.ballot(options=["赞成", ""]),
-        lambda: papers.small_form(fields=[]),
-        lambda: papers.small_form(fields=[Space("画", 30)]),
-        lambda: papers.small_form(fields=[Blank("话", 10)]),
-        lambda: papers.small_form(fields=[Choice("我要", ["一句很长很长的话"] * 5)]),
-        lambda: papers.small_form(serial="第七"),
+        lambda: sample_documents.poster(paper="A5"),
+        lambda: sample_documents.poster(kind=""),
+        lambda: sample_documents.poster(day_code="不是码"),
+        lambda: sample_documents.record(link="mulin"),
+        lambda: sample_documents.ballot(motion="车" * 241),
+        lambda: sample_documents.ballot(motion=""),
+        lambda: sample_documents.ballot(options=["赞成"]),
+        lambda: sample_documents.ballot(options=["赞成", ""]),
+        lambda: sample_documents.small_form(fields=[]),
+        lambda: sample_documents.small_form(fields=[Space("画", 30)]),
+        lambda: sample_documents.small_form(fields=[Blank("话", 10)]),
+        lambda: sample_documents.small_form(fields=[Choice("我要", ["一句很长很长的话"] * 5)]),
+        lambda: sample_documents.small_form(serial="第七"),
     ],
 )
 def test_what_would_not_fit_is_refused(refused):
@@ -236,8 +247,8 @@ def test_what_would_not_fit_is_refused(refused):
 @pytest.mark.parametrize(
     ("name", "piece", "english", "chinese"),
     [
-        ("poster", papers.poster, "Reportsandquestions:call", "有话要说"),
-        ("record", papers.record, ",phone", "电话"),
+        ("poster", sample_documents.poster, "Reportsandquestions:call", "有话要说"),
+        ("record", sample_documents.record, ",phone", "电话"),
     ],
 )
 def test_the_words_of_the_foot_come_in_english(name, piece, english, chinese):
@@ -249,5 +260,5 @@ def test_the_words_of_the_foot_come_in_english(name, piece, english, chinese):
 
 def test_a_vote_is_printed_whole_wherever_it_stands():
     blocks = [Paragraph("有人说车位不够。" * 40), VOTED] * 4
-    text = read("poster", papers.poster(blocks=blocks))
+    text = read("poster", sample_documents.poster(blocks=blocks))
     assert text.count("赞成14反对3") == 4

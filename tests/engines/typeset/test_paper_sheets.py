@@ -19,7 +19,7 @@ from mulin.engines.typeset import (
     Table,
     sheet,
 )
-from tests.engines.typeset import papers
+from tests.engines.typeset import sample_documents
 from tests.engines.typeset.pdf_text import sizes_of, text_of
 
 MEDIA = re.compile(rb"/MediaBox\[0 0 ([\d.]+) ([\d.]+)\]")
@@ -34,7 +34,7 @@ def read(name, piece):
 
 
 def test_notice_carries_the_days_code_and_the_telephone_on_every_page():
-    long = papers.notice(paragraphs=["十二月一日起换灯。" * 200])
+    long = sample_documents.notice(paragraphs=["十二月一日起换灯。" * 200])
     printed = sheet("notice", long)
     text = text_of(printed.pdf)
     assert printed.pages > 1
@@ -44,8 +44,10 @@ def test_notice_carries_the_days_code_and_the_telephone_on_every_page():
 
 
 def test_notice_comes_on_two_papers_and_keeps_its_title_lines():
-    assert size_mm(sheet("notice", papers.notice()).pdf) == (210, 297)
-    large = sheet("notice", papers.notice(paper="A3", title="换灯\n请大家来", community=papers.ENGLISH))
+    assert size_mm(sheet("notice", sample_documents.notice()).pdf) == (210, 297)
+    large = sheet(
+        "notice", sample_documents.notice(paper="A3", title="换灯\n请大家来", community=sample_documents.ENGLISH)
+    )
     assert size_mm(large.pdf) == (297, 420)
     assert large.pages == 1
 
@@ -53,7 +55,7 @@ def test_notice_comes_on_two_papers_and_keeps_its_title_lines():
 def test_notice_of_one_page_is_set_as_large_as_the_page_allows():
     sizes = []
     for times in (2, 20):
-        printed = sheet("notice", papers.notice(paragraphs=["灯要换。" * times * 6]))
+        printed = sheet("notice", sample_documents.notice(paragraphs=["灯要换。" * times * 6]))
         assert printed.pages == 1
         sizes.append(set(sizes_of(printed.pdf)))
     assert 32 in sizes[0] - sizes[1]
@@ -62,7 +64,7 @@ def test_notice_of_one_page_is_set_as_large_as_the_page_allows():
 
 def test_a_letter_to_somebody_who_sees_badly_is_large_however_long_it_is():
     words = ["楼道里没有灯。" * 60]
-    usual, large = (sheet("letter", papers.letter(paragraphs=words, large=large)) for large in (False, True))
+    usual, large = (sheet("letter", sample_documents.letter(paragraphs=words, large=large)) for large in (False, True))
     assert 20 in sizes_of(large.pdf)
     assert max(set(sizes_of(usual.pdf)) - {30}) < 20
     assert large.pages > 1
@@ -70,20 +72,20 @@ def test_a_letter_to_somebody_who_sees_badly_is_large_however_long_it_is():
 
 def test_large_print_never_sets_the_words_under_twenty_points():
     blocks = [Heading("您说的事"), Paragraph("楼道里没有灯。" * 30), Steps([Step("修", "明天", "now")])]
-    pdf = sheet("large_print", papers.large_print(blocks=blocks)).pdf
+    pdf = sheet("large_print", sample_documents.large_print(blocks=blocks)).pdf
     small = {size for size in sizes_of(pdf) if size < 20}
     assert small <= {10, 11, 12, 13, 14, 15}  # the foot: whose paper it is, the page, the words beside the number
     assert {size for size in sizes_of(pdf) if size >= 20}
 
 
 def test_large_print_lines_of_a_list_are_no_steps():
-    text = read("large_print", papers.large_print(blocks=[Steps([Step("捐了半小时", "三月五日", "line")])]))
+    text = read("large_print", sample_documents.large_print(blocks=[Steps([Step("捐了半小时", "三月五日", "line")])]))
     assert "捐了半小时三月五日" in text
     assert "已办" not in text
 
 
 def test_large_print_says_in_words_how_far_each_step_is():
-    text = read("large_print", papers.large_print())
+    text = read("large_print", sample_documents.large_print())
     assert "登记了已办，11月20日" in text
     assert "正在换灯现在" in text
     assert "请您评一评以后" in text
@@ -102,11 +104,11 @@ def test_large_print_says_in_words_how_far_each_step_is():
 )
 def test_large_print_refuses(changes):
     with pytest.raises(BadSheet):
-        papers.large_print(**changes)
+        sample_documents.large_print(**changes)
 
 
 def test_cards_are_ten_to_a_page():
-    cards = [papers.card(name=f"邻居{n}") for n in range(11)]
+    cards = [sample_documents.card(name=f"邻居{n}") for n in range(11)]
     printed = sheet("card", cards)
     assert printed.pages == 2
     assert size_mm(printed.pdf) == (210, 297)
@@ -115,24 +117,24 @@ def test_cards_are_ten_to_a_page():
 
 def test_card_never_carries_a_pin_or_its_token_in_words():
     with pytest.raises(TypeError):
-        papers.card(pin="408215")
-    assert "7QK4M2XPD9R4T8WN" not in read("card", papers.card())
+        sample_documents.card(pin="408215")
+    assert "7QK4M2XPD9R4T8WN" not in read("card", sample_documents.card())
 
 
 def test_card_says_what_kind_it_is():
-    assert "爱心储蓄卡" in read("card", papers.card(title="爱心储蓄卡"))
-    assert "邻里卡" in read("card", papers.card())
+    assert "爱心储蓄卡" in read("card", sample_documents.card(title="爱心储蓄卡"))
+    assert "邻里卡" in read("card", sample_documents.card())
 
 
 def test_card_holds_a_name_of_sixty_and_refuses_more():
-    long = papers.SIXTY[:60]
-    assert re.sub(r"\s", "", long) in read("card", papers.card(name=long, community=papers.ENGLISH))
+    long = sample_documents.SIXTY[:60]
+    assert re.sub(r"\s", "", long) in read("card", sample_documents.card(name=long, community=sample_documents.ENGLISH))
     with pytest.raises(BadSheet):
-        papers.card(name="王" * 61)
+        sample_documents.card(name="王" * 61)
 
 
 def test_letter_carries_the_pin_in_a_box_and_never_in_its_title():
-    pdf = sheet("letter", papers.letter()).pdf
+    pdf = sheet("letter", sample_documents.letter()).pdf
     assert "408215" in re.sub(r"\s", "", text_of(pdf))
     assert b"408" not in re.search(rb"<x:xmpmeta.*?</x:xmpmeta>", pdf, re.DOTALL)[0].split(b"DocumentID")[0]
 
@@ -152,12 +154,12 @@ def test_letter_carries_the_pin_in_a_box_and_never_in_its_title():
 )
 def test_letter_refuses(changes):
     with pytest.raises(BadSheet):
-        papers.letter(**changes)
+        sample_documents.letter(**changes)
 
 
 def test_list_repeats_its_head_and_numbers_its_rows():
-    rows = [[f"{n}幢", "王桂芳", papers.PHONE] for n in range(1, 101)]
-    printed = sheet("list", papers.list_sheet(rows=rows, total=["合计", "100户", ""]))
+    rows = [[f"{n}幢", "王桂芳", sample_documents.PHONE] for n in range(1, 101)]
+    printed = sheet("list", sample_documents.list_sheet(rows=rows, total=["合计", "100户", ""]))
     text = re.sub(r"\s", "", text_of(printed.pdf))
     assert printed.pages > 2
     assert text.count("序号门牌姓名电话") == printed.pages
@@ -167,27 +169,27 @@ def test_list_repeats_its_head_and_numbers_its_rows():
 
 
 def test_list_lying_with_blank_rows_to_sign():
-    printed = sheet("list", papers.list_sheet(rows=[], blank_rows=12, row_mm=14, lying=True))
+    printed = sheet("list", sample_documents.list_sheet(rows=[], blank_rows=12, row_mm=14, lying=True))
     assert size_mm(printed.pdf) == (297, 210)
     assert "12" in text_of(printed.pdf)
 
 
 def test_list_carries_a_code_to_scan_where_it_has_an_address():
     plain = {"link": "http://mulin.example/m/7", "scan": "扫卡签到"}
-    assert "扫卡签到" in read("list", papers.list_sheet(**plain))
-    assert sheet("list", papers.list_sheet(**plain)).pdf != sheet("list", papers.list_sheet()).pdf
+    assert "扫卡签到" in read("list", sample_documents.list_sheet(**plain))
+    assert sheet("list", sample_documents.list_sheet(**plain)).pdf != sheet("list", sample_documents.list_sheet()).pdf
     with pytest.raises(BadSheet):
-        papers.list_sheet(link="不是网址")
+        sample_documents.list_sheet(link="不是网址")
 
 
 def test_list_takes_a_cell_longer_than_a_page():
-    printed = sheet("list", papers.list_sheet(rows=[["话" * 2_000, "", ""]]))
+    printed = sheet("list", sample_documents.list_sheet(rows=[["话" * 2_000, "", ""]]))
     assert printed.pages > 1
     assert text_of(printed.pdf).count("话") > 1_990
 
 
 def test_list_columns_fill_the_page():
-    assert sum(papers.list_sheet().widths_mm()) == pytest.approx(174 - 12)
+    assert sum(sample_documents.list_sheet().widths_mm()) == pytest.approx(174 - 12)
 
 
 @pytest.mark.parametrize(
@@ -206,11 +208,11 @@ def test_list_columns_fill_the_page():
 )
 def test_list_refuses(changes):
     with pytest.raises(BadSheet):
-        papers.list_sheet(**changes)
+        sample_documents.list_sheet(**changes)
 
 
 def test_form_numbers_its_fields_and_says_where_it_goes():
-    text = read("form", papers.form())
+    text = read("form", sample_documents.form())
     assert "1您说的事" in text
     assert "4画个图" in text
     assert "可以选几个" in text
@@ -232,11 +234,11 @@ def test_form_numbers_its_fields_and_says_where_it_goes():
 )
 def test_form_refuses(fields):
     with pytest.raises(BadSheet):
-        papers.form(fields=fields)
+        sample_documents.form(fields=fields)
 
 
 def test_form_runs_over_pages_with_its_foot_on_each():
-    printed = sheet("form", papers.form(fields=[Blank(f"第{n}问", 3) for n in range(20)]))
+    printed = sheet("form", sample_documents.form(fields=[Blank(f"第{n}问", 3) for n in range(20)]))
     assert printed.pages > 2
     assert text_of(printed.pdf).count("填好以后") == printed.pages
 
@@ -244,11 +246,11 @@ def test_form_runs_over_pages_with_its_foot_on_each():
 @pytest.mark.parametrize(
     ("name", "piece", "english", "chinese"),
     [
-        ("large_print", papers.large_print, "ReferencenumberGH-2026", "编号"),
-        ("form", papers.form, "Handthisinat:", "填好以后"),
-        ("card", papers.card, "Found?Pleasereturnit", "捡到请交社区"),
-        ("letter", papers.letter, "From:", "寄"),
-        ("list", papers.list_sheet, ",phone", "序号"),
+        ("large_print", sample_documents.large_print, "ReferencenumberGH-2026", "编号"),
+        ("form", sample_documents.form, "Handthisinat:", "填好以后"),
+        ("card", sample_documents.card, "Found?Pleasereturnit", "捡到请交社区"),
+        ("letter", sample_documents.letter, "From:", "寄"),
+        ("list", sample_documents.list_sheet, ",phone", "序号"),
     ],
 )
 def test_whoever_reads_english_finds_no_chinese_round_the_text(name, piece, english, chinese):
@@ -267,18 +269,20 @@ def test_a_poster_that_runs_on_keeps_tables_with_their_headings_and_signatures_w
         table = Table([Column("姓名"), Column("赞成")], [["王", "3"]] * rows)
         blocks += [Heading(f"第{vote}次投票"), Paragraph("有选举权的" * 12), table, Paragraph("这次投票有效" * 16)]
     blocks += [Paragraph("退出的：周审"), Signing(["监票人", "主持人"])]
-    text = read("poster", papers.poster(kind="选举结果公告", blocks=blocks, paper="A3", dense=True))
+    text = read("poster", sample_documents.poster(kind="选举结果公告", blocks=blocks, paper="A3", dense=True))
     assert text.count("选举结果公告") == text.count("（续）") + 1
     assert re.search(f"{kept}.*监票人", text.rpartition("（续）")[2])
 
 
 def test_a_record_that_residents_fill_in_is_in_large_print():
-    assert 16 in sizes_of(sheet("record", papers.record(blocks=[Paragraph("每行只打一个勾。")], size=16)).pdf)
+    assert 16 in sizes_of(sheet("record", sample_documents.record(blocks=[Paragraph("每行只打一个勾。")], size=16)).pdf)
 
 
 @pytest.mark.parametrize("name", ["brief", "letter", "list_sheet", "record", "volume"])
 def test_the_public_hotline_does_not_pass_for_the_senders_telephone(name):
-    text = "".join(text_of(sheet(name.removesuffix("_sheet"), getattr(papers, name)(phone="12345")).pdf).split())
+    text = "".join(
+        text_of(sheet(name.removesuffix("_sheet"), getattr(sample_documents, name)(phone="12345")).pdf).split()
+    )
     assert ("政务服务热线12345" in text, "电话12345" in text) == (True, False)
 
 

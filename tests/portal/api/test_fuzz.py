@@ -22,7 +22,7 @@ from mulin.apps.voice.views.open311 import endpoints
 from mulin.portal.api import endpoints as api_endpoints
 from mulin.project.wsgi import application
 from tests.apps.voice.open311.conftest import outlined
-from tests.portal.api.rows import make
+from tests.portal.api.sample_data import make
 
 # the document names the categories of the day; it is read before there is a database to ask
 cache.set(categories.KEY, {usual.code: categories.CategoryInfo(*usual, now=True) for usual in DEFAULT_CATEGORIES})

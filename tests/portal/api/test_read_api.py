@@ -18,7 +18,7 @@ from mulin.core.records.models import Entry
 from mulin.portal.api import endpoints
 from mulin.portal.api.endpoints import list_endpoints
 from tests.browsers import signed_in
-from tests.portal.api.rows import NAME, PHONE, WORDS, make, matter
+from tests.portal.api.sample_data import NAME, PHONE, WORDS, make, matter
 from tests.world import NOON, World, build
 
 API = "/api/v1"

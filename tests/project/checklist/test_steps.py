@@ -20,7 +20,7 @@ from mulin.core.jobs.models import Job
 from mulin.core.places.models import Place
 from mulin.project.checklist.models import Setup
 from mulin.project.create_admin import create_or_reset_admin
-from tests.core.access.signing import sign_in
+from tests.core.access.sign_in_steps import sign_in
 
 
 @pytest.fixture

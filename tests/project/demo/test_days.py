@@ -16,7 +16,7 @@ from mulin.project.cli import main
 from mulin.project.demo import build
 from mulin.project.demo_start import KEEPER, ROLES, DemoRole
 from tests.project.demo.conftest import Home, lives_in
-from tests.project.demo.doors import walk
+from tests.project.demo.link_crawler import walk
 
 HERE = [role for role in ROLES if role.key != KEEPER]  # his village is not in the small demo
 DAYS = {  # each with half of the roles
@@ -26,7 +26,7 @@ DAYS = {  # each with half of the roles
 
 
 @pytest.mark.once
-@pytest.mark.usefixtures("_unset_paper")  # test_doors.py typesets
+@pytest.mark.usefixtures("_unset_paper")  # test_links_by_role.py typesets
 @pytest.mark.parametrize(("today", "roles"), DAYS.values(), ids=DAYS)
 def test_every_door_opens_on(
     *,

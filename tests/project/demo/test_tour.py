@@ -12,7 +12,7 @@ from mulin.core.records.models import Chain, Entry
 from mulin.project import tamper
 from mulin.project.demo import build, story_player
 from mulin.project.demo.stories import get_tour_story
-from tests.apps.sheets.desks import Desk, read_rows
+from tests.apps.sheets.form_filling import Desk, read_rows
 
 
 @pytest.fixture

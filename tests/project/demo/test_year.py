@@ -28,7 +28,7 @@ from mulin.core.records.indicator_definitions import shift_month
 from mulin.core.records.models import Attachment, Day, Entry, Measured
 from mulin.project.demo import build, diaries, hotline, year
 from mulin.project.tick import run_minute_tick
-from tests.portal import recount
+from tests.portal import indicator_recount
 from tests.project.demo.conftest import FEW, TODAY, Home, lives_in
 
 
@@ -65,7 +65,9 @@ def test_twelve_months_are_kept_and_the_last_is_the_same_when_counted_again(demo
     month = shift_month(demo.today, -1)
     assert Measured.objects.values("month").distinct().count() == 12
     assert Measured.objects.filter(key="respect", place="BG/").count() == 2
-    assert recount.of(compute.compute_monthly_indicators(month, "BG/")) == recount.Recount(month).sums
+    assert (
+        indicator_recount.of(compute.compute_monthly_indicators(month, "BG/")) == indicator_recount.Recount(month).sums
+    )
 
 
 def test_nothing_is_wrong_with_it(demo: build.DemoInfo) -> None:

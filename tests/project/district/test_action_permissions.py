@@ -7,8 +7,8 @@ from django.test import override_settings
 from mulin.project.district import actions
 from mulin.project.district.models import Alarm, MethodCard
 from mulin.project.district.street import offers
-from tests.actions.scene import Scene, who_may
-from tests.project.district.cards import card_file
+from tests.actions.scenarios import Scene, who_may
+from tests.project.district.method_cards import card_file
 from tests.project.district.mock_streets import TOKEN, mock_streets
 
 RUN, SEE = "system.run at street", "office.see at street"

@@ -14,9 +14,9 @@ from mulin.core.places.actions import add_place
 from mulin.project import cli
 from mulin.project.district.models import Alarm, Street
 from tests.browsers import signed_in
-from tests.migrated import furnish
 from tests.project.district.mock_streets import read_all
 from tests.project.homes import new_home
+from tests.schema_dump import furnish
 from tests.trust.servers import server
 
 pytestmark = [pytest.mark.full, pytest.mark.django_db]

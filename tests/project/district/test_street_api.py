@@ -21,8 +21,8 @@ from mulin.core.records.models import Thread
 from mulin.project.district import api_schemas, validation
 from mulin.project.district.models import Delivery, MethodCard, Offer
 from tests.browsers import signed_in
-from tests.portal.api.rows import NAME, PHONE, WORDS, make
-from tests.project.district.cards import UUID, card_file
+from tests.portal.api.sample_data import NAME, PHONE, WORDS, make
+from tests.project.district.method_cards import UUID, card_file
 from tests.project.district.mock_streets import read_all
 from tests.world import photo
 

@@ -12,9 +12,9 @@ from mulin.project.imports import history, lists, undoing, workbooks
 from mulin.project.imports.models import Import
 from mulin.project.spreadsheet import read_spreadsheet
 from mulin.project.spreadsheet.fields import guess_column_mapping
-from tests.actions.lines import Open, Step
-from tests.actions.scene import Scene, who_may
-from tests.apps.sharing.shelves import facility
+from tests.actions.permission_lines import Open, Step
+from tests.actions.scenarios import Scene, who_may
+from tests.apps.sharing.station_setup import facility
 
 UNCHECKED = {
     history.create_import_record: Open("it only notes that a file was read; `bring_in` checks each row"),

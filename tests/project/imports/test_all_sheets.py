@@ -10,7 +10,7 @@ from mulin.core.people.models import Person
 from mulin.project.imports import staging
 from mulin.project.imports.command import add_list_import_parsers
 from mulin.project.imports.workbooks import find_sheet_community
-from tests.core.nouns import build, client
+from tests.core.street_setup import build, client
 from tests.project.spreadsheet.files import xlsx
 
 pytestmark = pytest.mark.django_db

@@ -3,7 +3,7 @@
 import pytest
 
 from mulin.project.spreadsheet.fields import list_unmapped_headings
-from tests.project.imports.answering import ask
+from tests.project.imports.import_runner import ask
 
 CALLS = "时间,内容\n2025-11-03,灯坏了, 三天了,,请快修\n2025-11-04,停水了\n"
 

@@ -18,7 +18,7 @@ from mulin.core.places.models import Facility
 from mulin.core.records import checks
 from mulin.core.records.models import Sealed
 from tests.browsers import signed_in
-from tests.project.imports.answering import ask, bring, undo_last
+from tests.project.imports.import_runner import ask, bring, undo_last
 from tests.world import NOON, build
 
 pytestmark = pytest.mark.django_db

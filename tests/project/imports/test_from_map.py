@@ -16,7 +16,7 @@ from mulin.core.practices.state import get_feature_switches
 from mulin.project import cli
 from mulin.project.imports import undoing
 from mulin.project.imports.models import Import
-from tests import town
+from tests import street_map
 from tests.apps.nearby.test_map_files import address, upload
 from tests.browsers import signed_in
 from tests.world import World, build
@@ -77,7 +77,7 @@ def list_ticks(client: Client, url: str) -> list[str]:
 
 def test_ticked_facilities_are_registered_once_and_can_be_undone(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    typed = town.facility("pharmacy", "桂花药店", 0, hours="Mo-Fr 09:00-17:00")
+    typed = street_map.facility("pharmacy", "桂花药店", 0, hours="Mo-Fr 09:00-17:00")
     Facility.objects.update(lat_e7=None, lon_e7=None)
     keys = list_ticks(worker, FACILITIES)
     assert sorted(keys) == ["node/10", "node/11", "node/12", "node/13"]

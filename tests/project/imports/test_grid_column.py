@@ -7,7 +7,7 @@ import pytest
 from mulin.core.places.grids import GridMap
 from mulin.core.places.models import Grid, GridPlace
 from mulin.project.imports.models import Import
-from tests.core.nouns import Street, build, client
+from tests.core.street_setup import Street, build, client
 from tests.project.imports.test_undoing import bring, undo
 
 pytestmark = pytest.mark.django_db

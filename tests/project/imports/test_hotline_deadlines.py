@@ -10,8 +10,8 @@ from mulin.core.records.days import ZONE
 from mulin.project.imports.lists import IMPORT_TYPES, import_list
 from mulin.project.spreadsheet import read_spreadsheet
 from mulin.project.spreadsheet.fields import VOICES, guess_column_mapping
-from tests.project.imports import answering
-from tests.project.imports.test_heard_before import bring, counts
+from tests.project.imports import import_runner
+from tests.project.imports.test_deduplication import bring, counts
 from tests.world import NOON, World, build
 
 LIST = "工单编号,交办时间,办理期限,诉求内容\nDH2603020001,2026-03-02 09:05,{},井盖响\n"
@@ -65,8 +65,8 @@ def test_secrecy_is_kept_with_or_without_the_telephone(world: World, answer: str
     text = (
         "工单编号,诉求人,来电号码,是否保密,诉求内容,住址\nDH2603020001,甄女士,13900001234,是,甄女士说楼上搭建,3-201\n"
     )
-    assert answering.bring("voices", text, {"secret:是否保密": answer}, community=world.gh) == (1, 0, 0)
-    assert answering.bring("voices", text, {"secret:是否保密": answer}, community=world.gh) == (0, 0, 1)
+    assert import_runner.bring("voices", text, {"secret:是否保密": answer}, community=world.gh) == (1, 0, 0)
+    assert import_runner.bring("voices", text, {"secret:是否保密": answer}, community=world.gh) == (0, 0, 1)
     voice = Voice.objects.get()
     assert voice.words.text == "***说楼上搭建"
     assert (voice.speaker_label, voice.telephone, voice.place, voice.address) == ("保密来电人", phone, world.gh, "")

@@ -9,7 +9,7 @@ from mulin.core.records.days import ZONE
 from mulin.project.imports.lists import IMPORT_TYPES
 from mulin.project.spreadsheet import read_spreadsheet
 from mulin.project.spreadsheet.fields import VOICES, guess_column_mapping
-from tests.project.imports.test_heard_before import bring, counts
+from tests.project.imports.test_deduplication import bring, counts
 from tests.world import World, build
 
 

@@ -6,7 +6,7 @@ import pytest
 
 from mulin.core.people.models import Person
 from mulin.project.imports.command import add_list_import_parsers
-from tests.core.nouns import build
+from tests.core.street_setup import build
 
 pytestmark = pytest.mark.django_db
 

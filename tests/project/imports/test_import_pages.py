@@ -11,7 +11,7 @@ from mulin.core.places.models import Place
 from mulin.project.imports import staging
 from mulin.project.imports.models import Import
 from mulin.project.urls import urlpatterns as root
-from tests.core.nouns import build, client
+from tests.core.street_setup import build, client
 from tests.queries import no_query_per_row
 
 handler404 = "mulin.portal.errors.handle_not_found"

@@ -8,7 +8,7 @@ from mulin.project.imports.lists import IMPORT_TYPES
 from mulin.project.imports.plan import FIRST_CHANGES, ImportPlan, ImportRow
 from mulin.project.spreadsheet import read_spreadsheet
 from mulin.project.spreadsheet.fields import guess_column_mapping
-from tests.core.nouns import NOW, build
+from tests.core.street_setup import NOW, build
 
 pytestmark = pytest.mark.django_db
 

@@ -13,7 +13,7 @@ from mulin.project.imports.place_index import PlaceIndex
 from mulin.project.imports.plan import Wrong
 from mulin.project.spreadsheet import Sheet, SheetCell, SheetRow, read_spreadsheet
 from mulin.project.spreadsheet.fields import guess_column_mapping
-from tests.core.nouns import NOW, build, place
+from tests.core.street_setup import NOW, build, place
 
 pytestmark = pytest.mark.django_db
 

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tests import migrated
+from tests import schema_dump
 from tests.project.homes import Home, new_home
 
 PEOPLE = [
@@ -58,7 +58,7 @@ def bring(home: Home, file: Path, people: list[tuple[str, ...]], community: str 
 @pytest.mark.django_db
 def test_a_roll_that_is_there_already_changes_nothing(tmp_path: Path) -> None:
     with new_home(tmp_path) as home:
-        migrated.furnish(home.folder, home.url)
+        schema_dump.furnish(home.folder, home.url)
         home.ask(AS_THAT_VERSION)
         before = home.ask(PRINT)
         assert before.count("BG/GH/") == len(PEOPLE)

@@ -17,7 +17,7 @@ from mulin.project.imports.lists import IMPORT_TYPES, import_list
 from mulin.project.imports.models import Import
 from mulin.project.imports.questions import ImportQuestion
 from mulin.project.spreadsheet import read_spreadsheet
-from tests.core.nouns import build, client
+from tests.core.street_setup import build, client
 
 pytestmark = pytest.mark.django_db
 CHOICES = (("all", "都要"), ("first", "只要第一位"), ("back", "退回第二位"), ("born", "第二位生于 1950 年"))

@@ -12,7 +12,7 @@ from django.utils import timezone
 
 from mulin.project.imports import staging
 from mulin.project.tick import run_minute_tick
-from tests.core.nouns import build
+from tests.core.street_setup import build
 
 OWNER = "login:1"
 

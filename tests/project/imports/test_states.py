@@ -4,7 +4,7 @@ import pytest
 
 from mulin.project.imports.lists import IMPORT_TYPES
 from mulin.project.imports.state_words import VOCABULARY_BY_TYPE
-from tests.project.imports.answering import ask
+from tests.project.imports.import_runner import ask
 
 FIRST = {"books": "书名", "voices": "内容", "contracts": "承租方"}
 PEOPLE = {"people", "helpers", "homes", "stakes", "logins"}

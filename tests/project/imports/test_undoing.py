@@ -13,7 +13,7 @@ from mulin.project.imports.lists import IMPORT_TYPES, import_list
 from mulin.project.imports.models import Changed, Import, Made
 from mulin.project.spreadsheet import read_spreadsheet
 from mulin.project.spreadsheet.fields import guess_column_mapping
-from tests.core.nouns import NOW, build
+from tests.core.street_setup import NOW, build
 
 pytestmark = pytest.mark.django_db
 LATER = NOW + timedelta(hours=1)

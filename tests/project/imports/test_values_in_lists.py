@@ -11,8 +11,8 @@ from mulin.core.places.actions import get_or_create_door
 from mulin.core.records.days import ZONE
 from mulin.project.imports.place_index import PlaceIndex
 from tests import world
-from tests.core.nouns import NOW, build
-from tests.project.imports.test_heard_before import bring
+from tests.core.street_setup import NOW, build
+from tests.project.imports.test_deduplication import bring
 from tests.project.imports.test_lists import run
 
 pytestmark = pytest.mark.django_db

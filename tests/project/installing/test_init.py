@@ -26,8 +26,8 @@ from mulin.project import create_admin, settings_file
 from mulin.project.django_setup import NotReady
 from mulin.project.installing.address import parse_site_address
 from mulin.project.installing.service_files import render_caddyfile
-from tests.core.access.signing import code
-from tests.served import PATIENCE, free_port, started
+from tests.core.access.sign_in_steps import code
+from tests.live_server import PATIENCE, free_port, started
 
 HERS = {"name": "周敏", "username": "zhoumin", "password": "桂花开了满院香 2026", "again": "桂花开了满院香 2026"}
 

@@ -19,8 +19,8 @@ from django.db import connection
 from mulin.apps.voice.models import Voice
 from mulin.core.jobs.models import State
 from mulin.core.records import checks
-from tests.core.jobs.rows import ask, know
-from tests.served import Server, children, serving
+from tests.core.jobs.counting_job import ask, know
+from tests.live_server import Server, children, serving
 from tests.world import build
 
 CANARY, ASKED = "只有她自己说的话", "typedintotheaddress"

@@ -14,7 +14,7 @@ from mulin.core.jobs.models import Job, State
 from mulin.core.jobs.running import run_next_job
 from mulin.core.records.models import Chain
 from mulin.project import nightly
-from tests.core.nouns import client
+from tests.core.street_setup import client
 from tests.world import build
 
 pytestmark = pytest.mark.django_db

@@ -9,16 +9,16 @@ import pytest
 from django.db.models import F
 
 from mulin.core.records import checks
-from tests.project.year import changing, listener, messengers
-from tests.project.year.listening_street import ListeningStreet
-from tests.project.year.reader import rows
+from tests.project.year import delivery_channels, notified_resident, plan_change_stories
+from tests.project.year.notified_street import ListeningStreet
+from tests.project.year.table_auditor import rows
 
 pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture(autouse=True)
 def _gateways(settings: Any) -> None:
-    for name, value in messengers.SETTINGS.items():
+    for name, value in delivery_channels.SETTINGS.items():
         setattr(settings, name, value)
 
 
@@ -26,14 +26,14 @@ def live(seed: int, days: int) -> ListeningStreet:
     street = ListeningStreet(seed)
     book = street.add_thing(kind="book")
     for first, every, story in (
-        (0, 9, lambda: changing.activity(street, "course")),
-        (2, 14, lambda: changing.activity(street, "festival")),
-        (1, 7, lambda: changing.meeting(street)),
-        (3, 7, lambda: changing.booking(street)),
-        (0, 10, lambda: changing.book(street, book)),
-        (8, 8, lambda: changing.room_closes(street)),
-        (6, 5, lambda: changing.gone_by_mistake(street)),
-        (9, 10, lambda: changing.second_record(street)),
+        (0, 9, lambda: plan_change_stories.activity(street, "course")),
+        (2, 14, lambda: plan_change_stories.activity(street, "festival")),
+        (1, 7, lambda: plan_change_stories.meeting(street)),
+        (3, 7, lambda: plan_change_stories.booking(street)),
+        (0, 10, lambda: plan_change_stories.book(street, book)),
+        (8, 8, lambda: plan_change_stories.room_closes(street)),
+        (6, 5, lambda: plan_change_stories.gone_by_mistake(street)),
+        (9, 10, lambda: plan_change_stories.second_record(street)),
     ):
         for day in range(first, days, every):
             street.begin(story(), day, forgets=0)
@@ -49,7 +49,9 @@ def live(seed: int, days: int) -> ListeningStreet:
 def test_everybody_last_heard_the_truth_and_nobody_lost_a_turn_untold() -> None:
     street = live(1, days=68)  # over Qingming and the first of May
 
-    assert set(street.understood) >= {*listener.SENTENCES, "room closed", "room open", "offer", "book"}, street.stuck
+    assert set(street.understood) >= {*notified_resident.SENTENCES, "room closed", "room open", "offer", "book"}, (
+        street.stuck
+    )
     assert set(street.fates) == {"works", "refused", "lost", "unconfirmed"}
     assert set(street.count_lost_turns()) == {"place", "book"}
     assert [name for name in ("moving.stay", "merging.merge_people") if street.done[name] < 3] == []

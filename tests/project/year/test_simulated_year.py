@@ -12,9 +12,9 @@ from mulin.apps.timebank.models import Service
 from mulin.core.meetings.rules.shipped_procedures import COUNCIL, DEFAULT_PROCEDURES
 from mulin.core.records import checks
 from mulin.core.records import tasks as records_tasks
-from tests.project.year import deciding, helping, reader
-from tests.project.year.reader import rows
+from tests.project.year import care_stories, matter_stories, table_auditor
 from tests.project.year.street import Street
+from tests.project.year.table_auditor import rows
 
 PROCEDURES = [
     one for one in DEFAULT_PROCEDURES if not one.steps and "collective" not in one.convenes
@@ -33,22 +33,22 @@ pytestmark = pytest.mark.django_db
 
 
 def plan(street: Street, days: int) -> None:
-    helping.enrol(street)
+    care_stories.enrol(street)
     for index, procedure in enumerate(PROCEDURES):
-        street.begin(deciding.meeting(street, procedure), index * (days - 45) // len(PROCEDURES), forgets=0)
+        street.begin(matter_stories.meeting(street, procedure), index * (days - 45) // len(PROCEDURES), forgets=0)
     services, kinds = cycle(Service.values), cycle(["story", "notice", "letter"])
     partings = cycle(["enough", "dies", "mistake", "moves"])
     for first, every, story in (
-        (0, 30, lambda: helping.match(street)),
-        (1, 12, lambda: deciding.matter(street)),
-        (2, 40, lambda: deciding.meeting(street, COUNCIL, fickle=True)),
-        (3, 10, lambda: helping.favour(street, next(services))),
-        (4, 30, lambda: deciding.article(street, next(kinds))),
-        (5, 5, lambda: helping.visit(street)),
-        (20, 30, lambda: helping.parting(street, next(partings))),
-        (45, 80, lambda: helping.holiday(street)),
-        (90, 60, lambda: helping.redemption(street)),
-        (100, 180, lambda: deciding.issue(street, street.world.gh)),
+        (0, 30, lambda: care_stories.match(street)),
+        (1, 12, lambda: matter_stories.matter(street)),
+        (2, 40, lambda: matter_stories.meeting(street, COUNCIL, fickle=True)),
+        (3, 10, lambda: care_stories.favour(street, next(services))),
+        (4, 30, lambda: matter_stories.article(street, next(kinds))),
+        (5, 5, lambda: care_stories.visit(street)),
+        (20, 30, lambda: care_stories.parting(street, next(partings))),
+        (45, 80, lambda: care_stories.holiday(street)),
+        (90, 60, lambda: care_stories.redemption(street)),
+        (100, 180, lambda: matter_stories.issue(street, street.world.gh)),
     ):
         for day in range(first, days, every):
             street.begin(story(), day)
@@ -66,7 +66,11 @@ def live(seed: int, days: int) -> tuple[Street, set[tuple[int, date]]]:
         gone = rows("people.Person", left_on__isnull=False).values_list("pk", flat=True)
         absent |= {(person, street.day(shift)) for person in gone for shift in (-1, 0)}
         if day % 90 == 0:
-            faults = [*reader.without_owner(tasks(street), street.now), *reader.untold(absent), *reader.on_both_sides()]
+            faults = [
+                *table_auditor.without_owner(tasks(street), street.now),
+                *table_auditor.untold(absent),
+                *table_auditor.on_both_sides(),
+            ]
             assert faults == [], street.day()
             assert list(checks.run_integrity_checks()) == [], street.day()
     return street, absent
@@ -80,15 +84,15 @@ def test_nobody_is_left_alone_between_two_steps() -> None:
     assert {code.partition("@")[0] for code in held} == {one.code for one in PROCEDURES}, street.stuck
     assert set(rows("care.Visit").values_list("outcome", flat=True)) >= {"well", "thing", "worse", "danger", "nobody"}
     assert set(rows("timebank.Help").values_list("service", flat=True)) == set(Service.values)
-    assert len(reader.kinds_of_news()) == 17, reader.kinds_of_news()
+    assert len(table_auditor.kinds_of_news()) == 17, table_auditor.kinds_of_news()
     assert [name for name in RARE if not street.done[name]] == [], street.stuck
 
     # The reader does find each kind of fault.
-    assert list(reader.without_owner([], street.now))
+    assert list(table_auditor.without_owner([], street.now))
     rows("notifications.Notification", about__startswith="BF-").delete()
-    assert list(reader.untold(absent))
+    assert list(table_auditor.untold(absent))
     rows("timebank.Help", state="credited").update(arranger=F("approver"))
-    assert list(reader.on_both_sides())
+    assert list(table_auditor.on_both_sides())
 
 
 @pytest.mark.soak

@@ -10,7 +10,7 @@ import pytest
 from django.core.cache import cache
 
 from mulin.core.notifications.gateways import wechat
-from tests.apps.voice.wechat.stand_in import SETTINGS, Api
+from tests.apps.voice.wechat.fake_wechat import SETTINGS, Api
 
 
 @pytest.fixture(autouse=True)

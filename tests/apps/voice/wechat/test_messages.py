@@ -20,7 +20,7 @@ from mulin.core.places.models import Place
 from mulin.core.records import checks, retention
 from mulin.core.records.models import Attachment
 from mulin.core.refusals import Refusal
-from tests.apps.voice.wechat.stand_in import Phone
+from tests.apps.voice.wechat.fake_wechat import Phone
 from tests.browsers import signed_in
 from tests.sounds import amr
 from tests.world import NOON, photo

@@ -11,7 +11,7 @@ from django.utils import timezone
 from mulin.apps.voice.models import Voice
 from mulin.core.notifications import backends
 from mulin.core.notifications.wechat_messages import WeChatEnvelope
-from tests.apps.voice.wechat.stand_in import KEY, TOKEN, Phone, encrypt, sha1
+from tests.apps.voice.wechat.fake_wechat import KEY, TOKEN, Phone, encrypt, sha1
 
 EXAMPLE = (
     "+qdx1OKCy+5JPCBFWw70tm0fJGb2Jmeia4FCB7kao+/Q5c/ohsOzQHi8khUOb05JCpj0JB4RvQMkUyus8TPxLKJGQqcvZqzDpVzazhZv6JsXUnnR8X"

@@ -16,7 +16,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.people import actions as people
 from mulin.core.people import personal_data
 from mulin.core.people.actions.merging import merge_people
-from tests.apps.voice.wechat.stand_in import Phone
+from tests.apps.voice.wechat.fake_wechat import Phone
 
 PIN = "492817"
 

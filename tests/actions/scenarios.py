@@ -1,0 +1,175 @@
+"""Scenarios that call the real actions as the rightful people, and each call first as everybody else.
+
+The strangers' calls have the very arguments with which the rightful call then succeeds, so only the caller can be the
+cause of a refusal. They run in savepoints that are rolled back.
+"""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Callable, Iterator, Mapping
+from copy import deepcopy
+from dataclasses import replace
+from datetime import date, datetime, timedelta
+from typing import Any
+from uuid import uuid4
+
+import pytest
+from django.core.cache import cache
+from django.db import transaction
+from django.http import Http404
+from django.test import override_settings
+from django.utils import timezone
+
+from mulin.core.gate import ANONYMOUS, SYSTEM, Viewer
+from mulin.core.groups.models import Group
+from mulin.core.people.actions import add_person
+from mulin.core.people.models import Person
+from mulin.core.places.models import Place
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Refusal
+from tests import world
+from tests.actions.permission_lines import EVERY_VERB, Action, Line
+from tests.world import _viewer
+
+
+def name_of(action: Action) -> str:
+    return f"{action.__module__}.{action.__name__}"
+
+
+def resident(person: Person) -> Viewer:
+    """The person, signed in with her card."""
+    return Viewer(ref=f"login:{person.uuid}", name=person.name, person=str(person.uuid))
+
+
+class Scene:
+    """The street of `tests.world`, a clock, and the parties that try every call."""
+
+    def __init__(self, table: Mapping[Action, str]) -> None:
+        self.table, self.now, self.world = table, timezone.now(), world.build()
+        town = self.world
+        self.worker, self.colleague, self.clerk = town.worker, town.colleague, town.clerk
+        self.secretary = _viewer("gh-secretary", "secretary", town.gh, None)
+        self.steward = _viewer("steward", "steward", town.street, None)
+        self._staff = town.stranger
+        other_units = {str(town.water.uuid), str(Group.objects.get(key="YX:committee").uuid)}
+        self._parties = {
+            "passer-by": ANONYMOUS,
+            "neighbour": replace(resident(self.person("邻居老孙")), home=town.gh.path),
+            "other unit": replace(town.water_unit, groups=frozenset(other_units)),
+        }
+        self.faults: list[str] = []
+        self._unplayed = {(action, party) for action, text in table.items() for party in {"", *Line(text).parties}}
+
+    @property
+    def today(self) -> date:
+        return to_local_date(self.now)
+
+    @property
+    def system(self) -> dict[str, Any]:
+        """The arguments of a call that only prepares the scene."""
+        return {"by": SYSTEM, "now": self.now}
+
+    def wait(self, **span: float) -> datetime:
+        self.now += timedelta(**span)
+        return self.now
+
+    def person(self, name: str, place: Place | None = None, birth_year: int = 1960, **more: Any) -> Person:
+        return add_person(name=name, place=place or self.world.gh, birth_year=birth_year, **more, **self.system)
+
+    def party(self, name: str, who: Person | Viewer) -> Viewer:
+        """From now on she tries every call too, and is refused unless the line names her."""
+        self._parties[name] = resident(who) if isinstance(who, Person) else who
+        return self._parties[name]
+
+    def dismiss(self, *names: str) -> None:
+        for name in names:
+            del self._parties[name]
+
+    def do(
+        self,
+        action: Action,
+        /,
+        *args: Any,
+        by: Viewer,
+        allowed: str = "",
+        succeeded: Callable[[Any], object] = lambda _result: True,
+        **kwargs: Any,
+    ) -> Any:
+        """Call the action as everybody else, then for real as `by`.
+
+        `now` and a required `key` are filled in. `allowed` replaces the table's line for arguments that take another
+        check. `succeeded` reads the result of an action that reports what it refused instead of raising.
+        """
+        line, parameters = Line(allowed or self.table[action]), inspect.signature(action).parameters
+        if "now" in parameters:
+            kwargs.setdefault("now", self.now)
+        if "key" in parameters and parameters["key"].default is inspect.Parameter.empty:
+            kwargs.setdefault("key", uuid4().hex)
+        if allowed:
+            assert line.parties <= set(self._parties), f"{allowed}: no such party"
+        else:
+            self._unplayed -= {(action, party) for party in ("", *self._parties)}
+
+        for label, viewer, expected in self._callers(line):
+            if expected and viewer == by:
+                continue
+            with transaction.atomic():
+                own_args, own_kwargs = deepcopy((args, kwargs))  # actions change the rows they are given
+                try:
+                    accepted, why = bool(succeeded(action(*own_args, by=viewer, **own_kwargs))), ""
+                except (Http404, Refusal) as refusal:
+                    accepted, why = False, f" ({refusal!r})"
+                transaction.set_rollback(True)
+            if accepted != expected:
+                outcome = "accepted" if accepted else "refused"
+                self.faults.append(f'{name_of(action)} {outcome} {label}{why}, but its line is "{line.text}"')
+
+        if not any(line.allows(name, by) for name in ("", *(n for n, one in self._parties.items() if one == by))):
+            self.faults.append(f'{name_of(action)} is played by {by.name}, but its line is "{line.text}"')
+        result = action(*args, by=by, **kwargs)
+        assert succeeded(result), f"{name_of(action)} refused the rightful call: {result}"
+        return result
+
+    def _callers(self, line: Line) -> Iterator[tuple[str, Viewer, bool]]:
+        """Who tries the call, and whether the line allows it."""
+        for name, viewer in self._parties.items():
+            if name in line.barred:
+                yield f"{name} with every verb", replace(viewer, grants=EVERY_VERB), False
+                continue
+            yield name, viewer, line.allows(name, viewer)
+            if name in line.parties:
+                for label, grants in line.near_misses(name, viewer).items():
+                    yield f"{name} with {label}", replace(viewer, grants=grants), False
+        for label, grants in line.near_misses("", self._staff).items():
+            yield f"staff with {label}", replace(self._staff, grants=grants), False
+
+    def unplayed(self) -> list[str]:
+        return sorted(
+            f"{name_of(action)} was never called{party and f' while {party} was there'}"
+            for action, party in self._unplayed
+        )
+
+
+def who_may(table: Mapping[Action, str]) -> Callable[[Callable[[Scene], None]], Callable[[], None]]:
+    """Make a test of a scenario, which has to play every line of the table (see `tests.actions.permission_lines`)."""
+
+    def make_test(scenario: Callable[[Scene], None]) -> Callable[[], None]:
+        @pytest.mark.django_db
+        @pytest.mark.usefixtures("_unset_paper")
+        @override_settings(PASSWORD_HASHERS=["tests.fast_hasher.QuickArgon2"])
+        def test() -> None:
+            cache.clear()
+            scene = Scene(table)
+            try:
+                scenario(scene)
+            except Exception as error:
+                error.add_note("\n".join(scene.faults))
+                raise
+            faults = scene.faults + scene.unplayed()
+            assert not faults, "\n".join(faults)
+
+        test.table = table  # type: ignore[attr-defined]
+        return test
+
+    return make_test

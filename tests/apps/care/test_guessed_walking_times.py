@@ -1,0 +1,89 @@
+"""A walk that nobody measured ranks the helpers, and is never shown as a time."""
+
+from __future__ import annotations
+
+import json
+from datetime import date
+from importlib import import_module
+from types import SimpleNamespace
+
+import pytest
+from django.apps import apps
+from django.db import connection
+from django.urls import reverse
+
+from mulin.apps.care.actions import pairing
+from mulin.apps.care.models import Pair, Run
+from mulin.core.places import walking_network
+from mulin.core.records import indicator_definitions
+from mulin.core.records.indicator_definitions import MonthRange
+from mulin.core.records.models import Entry
+from tests import street_map
+from tests.apps.care.town import helps, needs, paired, person
+from tests.browsers import signed_in
+from tests.world import NOON, World, build
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+def world() -> World:
+    made = build()
+    walking_network.invalidate_walking_map()
+    needs(made.wang, made.worker)
+    helps(person(made, "周阿姨", "5"), made.worker)
+    return made
+
+
+def put_on_the_map(world: World) -> None:
+    street_map.build(world.gh)
+    street_map.house(world.gh, "5", 1000)
+    walking_network.invalidate_walking_map()
+
+
+def show(world: World, run: Run) -> str:
+    return signed_in("gh-worker", "worker", world.gh).get(reverse("care:run", args=[run.uuid])).text
+
+
+def count_walks() -> list[tuple[int | None, bool]]:
+    figure = indicator_definitions.find_indicator_definition("walk", 2)
+    assert figure
+    return [(case.good, case.silent) for case in figure.count(MonthRange(date(2026, 3, 1), date(2026, 3, 31)))]
+
+
+@pytest.mark.parametrize("mapped", [False, True])
+def test_a_guess_is_neither_printed_nor_called_proven(world: World, mapped: bool) -> None:  # noqa: FBT001
+    if mapped:
+        street_map.build(world.gh)  # building 5 stays without a point
+    page = show(world, pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON))
+    assert ("走 5 分钟" in page, "证明过" in page) == (False, False)
+    assert ("步行时间未知" in page, "社工标上楼栋" in page) == (True, True)
+    assert json.loads(Entry.objects.get(verb="pairs_proposed").payload)["proven"] is False
+
+
+def test_a_measured_walk_is_both(world: World) -> None:
+    put_on_the_map(world)
+    page = show(world, pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON))
+    assert ("走 7 分钟" in page, "证明过" in page, "步行时间未知" in page) == (True, True, False)
+
+
+def test_the_median_walk_waits_for_the_map(world: World) -> None:
+    paired(world)
+    assert count_walks() == [(None, True)]
+    put_on_the_map(world)
+    assert count_walks() == [(7, False)]
+
+
+def test_guesses_stored_by_earlier_versions_are_marked(world: World) -> None:
+    paired(world)
+    run = Run.objects.get()
+    Run.objects.update(found=run.found.replace(', "guessed": true', ""))
+    Pair.objects.update(walk_guessed=False)
+    assert not pairing.load_proposal(Run.objects.get()).guessed
+    migration = import_module("mulin.apps.care.migrations.0012_guessed_walks")
+    migration.mark_guesses(apps, SimpleNamespace(connection=connection))
+    assert (Run.objects.get().found, Pair.objects.get().walk_guessed) == (run.found, True)
+    street_map.build(world.gh)
+    Pair.objects.update(walk_guessed=False)
+    migration.mark_guesses(apps, SimpleNamespace(connection=connection))
+    assert Pair.objects.get().walk_guessed, "building 5 has no point"

@@ -1,0 +1,232 @@
+"""What the accountant's forms mean: units, row numbers, merged rents, terms, ended contracts, rounded accounts."""
+
+from __future__ import annotations
+
+import argparse
+from datetime import date
+
+import pytest
+
+from mulin.apps.collective.models import Asset, Contract, Stake
+from mulin.core.people.actions import add_person
+from mulin.core.places.models import Place
+from mulin.core.refusals import Refusal
+from mulin.project.imports import collective_terms
+from mulin.project.imports.command import add_list_import_parsers
+from mulin.project.imports.models import Import
+from tests.apps.collective.village import acting, file
+from tests.project.imports import import_runner
+from tests.project.spreadsheet.files import xlsx
+
+verified = pytest.mark.usefixtures("_verified")
+FORM = "编号,类别,名称,原值\n"
+LEASES = "资产名称,承租方,起始日期,终止日期,年租金"
+TERM = "2020-03-05,2049-03-04"
+
+
+def bring(kind, data, answers=None):
+    return import_runner.bring(kind, data, answers, community=Place.objects.get(code="HT"))
+
+
+def added(*fields):
+    return list(Asset.objects.exclude(code__startswith="Z").order_by("pk").values_list(*fields))
+
+
+def merge(*areas):
+    return lambda book: [book.active.merge_cells(area) for area in areas]
+
+
+def test_the_kind_of_an_asset_is_its_last_word():
+    kinds = {
+        "building": "办公用房 幼儿园 酒店 房屋建筑物 房屋建筑类 水泵房 厂房（砖混）",
+        "machine": "地磅 电子设备 电站 交通工具 房屋附属设备 农用机械 运输车辆",
+        "other": "地下管网 公共设施 办公家具 林木资产 牲畜 机井 农田水利设施 公园 道路",
+        "land": "四荒地 果园 土地资源 耕地 山林 土地使用权 机动地",
+        "shop": "商铺用房 门面房",
+        "pond": "坑塘水面 鱼塘",
+    }
+    assert {
+        kind: {collective_terms.parse_asset_kind(word, "") for word in words.split()} for kind, words in kinds.items()
+    } == {kind: {kind} for kind in kinds}
+    for word in ("地毯", "园艺", "说不上来"):
+        with pytest.raises(Refusal):
+            collective_terms.parse_asset_kind(word, "")
+
+
+@verified
+def test_a_second_form_does_not_overwrite_the_first(village):
+    first, second = f"{FORM}1,房屋,旧砖瓦厂,850\n2,水面,村后鱼塘,200\n", f"{FORM}1,房屋,办公楼,600\n"
+    assert (bring("assets", first), bring("assets", second)) == ((2, 0, 0), (1, 0, 0))
+    assert (bring("assets", first), bring("assets", second.replace("600", "700"))) == ((0, 0, 2), (0, 1, 0))
+    assert added("name", "fen") == [("旧砖瓦厂", 850_00), ("村后鱼塘", 200_00), ("办公楼", 700_00)]
+    assert not Asset.objects.filter(missing_on__isnull=False).exists()
+    *counts, why = bring("assets", f"{FORM}1,房屋,礼堂,5\n2,水面,村后鱼塘,9\n")
+    assert (counts, "也叫这个名字" in why) == ([1, 0, 0], True)
+    *_counts, why = bring("contracts", f"{LEASES.replace('名称', '编号')}\n1,禹记,{TERM},900\n")
+    assert "不止一项（旧砖瓦厂、办公楼、礼堂）" in why
+    bring("contracts", f"资产编号,{LEASES}\n1,办公楼,禹记,{TERM},900\n")
+    assert Contract.objects.get().what == "办公楼"
+
+
+@verified
+def test_one_form_may_rename_and_renumber_its_assets(village):
+    part = {"extent": "part"}
+    bring("assets", f"{FORM}1,房屋,甲楼,1\n2,房屋,乙楼,2\n3,房屋,丙楼,3\n")
+    assert bring("assets", f"{FORM}1,房屋,甲楼,1\n2,房屋,乙楼,2\n3,房屋,丁楼,3\n", part) == (0, 1, 2)
+    assert bring("assets", f"{FORM}1,房屋,新楼,9\n2,房屋,甲楼,1\n3,房屋,乙楼,2\n4,房屋,丁楼,3\n", part) == (1, 3, 0)
+    assert added("code", "name", "fen") == [
+        ("2", "甲楼", 100),
+        ("3", "乙楼", 200),
+        ("4", "丁楼", 300),
+        ("1", "新楼", 900),
+    ]
+    assert bring("assets", f"{FORM}1,房屋,戊楼,9\n", {"numbers": "same", **part}) == (0, 1, 0)
+
+
+def test_the_states_inventory_form_is_read(village):
+    rows = (
+        ["固定资产清查登记表"],
+        ["荷塘村合作社", None, None, None, "单位：元、个、台、㎡"],
+        ["编号", "类别", "名称", "坐落或置放位置", "使用情况", None, "账面数", None, "核实数"],
+        [None, None, None, None, "自用", "闲置", "数量或建筑面积", "原值", "数量或建筑面积"],
+        [None, "(1)", "(2)", "(3)", "(4)", "(5)", "(6)", "(7)", "(8)"],
+        [1, "房屋建筑", "南街厂房", "南街1号", None, "√", 1250, 900000, 1250],
+        [2, "机器设备", "水泵", "河边", "√", None, 3, 4300, 3],
+        ["合计", None, None, None, None, None, 1253, 904300, 1253],
+    )
+    assert bring("assets", xlsx(*rows, change=merge("A3:A4", "B3:B4", "C3:C4", "D3:D4", "E3:F3", "G3:H3"))) == (2, 0, 0)
+    assert added("where", "state", "area", "fen") == [
+        ("南街1号", "idle", 1250_00, 900_000_00),
+        ("河边", "used", 0, 4300_00),
+    ]
+
+
+def test_shares_may_be_counted_in_ten_thousands(village):
+    add_person(name="甲一", place=village.doors[0], **acting())
+    assert bring("stakes", "姓名,股数（万股）\n甲一,1.5\n") == (1, 0, 0)
+    assert Stake.objects.get(name="甲一").shares == 15_000_00
+
+
+def test_each_row_may_have_its_own_unit(village):
+    *counts, why = bring("assets", "名称,类别,原值,单位\n甲楼,房屋,90,万元\n乙楼,房屋,4300,元\n丙楼,房屋,7,\n")
+    assert (counts, "是元还是万元" in why) == ([2, 0, 0], True)
+    assert added("fen") == [(900_000_00,), (4300_00,)]
+
+
+@verified
+def test_a_merged_rent_is_one_contract_over_several_assets(village):
+    term = TERM.split(",")
+    rows = (
+        LEASES.split(","),
+        ["一号店面", "荷香商店", *term, 24000],
+        ["二号店面"],
+        ["东鱼塘", "禹记", *term, 9000],
+        ["机动地", "别家", *term],
+        ["合计", None, None, None, 33000],
+    )
+    *counts, first, second = bring("contracts", xlsx(*rows, change=merge("B2:B3", "E2:E3", "E4:E5")))
+    assert (counts, first, "第 4 至 5 行合用一格“9000”" in first) == ([1, 0, 0], second, True)
+    assert list(Contract.objects.values_list("what", "yearly")) == [("一号店面、二号店面", 24_000_00)]
+
+
+def test_a_term_in_one_cell_and_a_cell_that_shows_a_percentage(village):
+    def percent(book):
+        book.active["E2"].number_format = "0%"
+
+    rows = (
+        ["资产名称", "承租方", "租赁期限", "年租金", "递增比例"],
+        ["东鱼塘", "禹记", "2020.3.5-2049.3.4", 12000, 0.05],
+        ["机动地", "别家", "五年", 900],
+    )
+    *counts, why = bring("contracts", xlsx(*rows, change=percent))
+    assert (counts, "看不懂期限“五年”" in why) == ([1, 0, 0], True)
+    assert Contract.objects.values_list("starts_on", "ends_on", "rise").get() == (
+        date(2020, 3, 5),
+        date(2049, 3, 4),
+        500,
+    )
+    assert bring("contracts", f"{LEASES},租期\n机动地,别家,{TERM},900,29年\n") == (1, 0, 0)
+    terms = {
+        "老厂房": "2020-03-05,十年",
+        "老小学": ",2020.3.5至2030.3.4（10年）",
+        "插秧机": ",10年（2020.3.5-2030.3.4）",
+    }
+    text = "资产名称,承租方,年租金,起始日期,租期\n" + "".join(f"{what},丙,9,{term}\n" for what, term in terms.items())
+    assert bring("contracts", text) == (3, 0, 0)
+    days = Contract.objects.filter(tenant="丙").values_list("starts_on", "ends_on")
+    assert set(days) == {(date(2020, 3, 5), date(2030, 3, 4))}
+
+
+@verified
+def test_an_ended_contract_owes_no_rent_and_leaves_its_asset_free(village):
+    head, ended = f"{LEASES},合同状态,解除日期\n", {"state:合同状态:已解除": "ended"}
+    text = f"{head}东鱼塘,禹记,{TERM},900,已解除,\n东鱼塘,别家,{TERM},950,履行中,\n"
+    text += f"机动地,禹记,{TERM},800,已解除,2022-06-30\n"
+    assert [one.key for one in import_runner.ask("contracts", text).open_questions] == list(ended)
+    assert (bring("contracts", text, ended), bring("contracts", text, ended)) == ((3, 0, 0), (0, 0, 3))
+    assert [(one.state, str(one.ends_on), bool(one.next_due)) for one in Contract.objects.order_by("pk")] == [
+        ("dropped", "2049-03-04", False),
+        ("signed", "2049-03-04", True),
+        ("signed", "2022-06-30", False),
+    ]
+    *counts, why = bring("contracts", f"{head}东鱼塘,别家,{TERM},950,已解除,\n", ended)
+    assert (counts, "还在履行" in why) == ([0, 0, 0], True)
+
+
+def test_an_account_that_a_spreadsheet_rounded_goes_back(village):
+    for name in ("甲一", "乙二"):
+        add_person(name=name, place=village.doors[0], **acting())
+    text = "姓名,股数,银行卡号\n甲一,10,6222020200112230000\n乙二,10,6222020200112240\n荷大,10,\n"
+    *counts, why, _other = bring("stakes", text)
+    assert (counts, "只留 15 位" in why) == ([0, 0, 1], True)
+    assert bring("stakes", text, {"rounded:account": "keep"}) == (2, 0, 1)
+    assert Stake.objects.get(name="甲一").account == "6222020200112230000"
+
+
+def test_the_page_shows_the_values_above_its_button_and_returned_rows_keep_their_unit(village, keeper):
+    def upload(data):
+        staged = keeper.post("/desk/import/assets/", {"file": file(data, "表.csv")}).url
+        return staged, keeper.get(staged)
+
+    staged, page = upload(
+        "5万元以上资产\n名称,类别,原值\n南街厂房,厂房,90\n屋顶光伏,说不上来,35\n水泵,设备,6\n".encode()
+    )
+    assert ("5万元以上资产" in page.text, 'value="store"' in page.text) == (True, False)
+    columns = {name: value or "" for name, value in page.context["form"].data.items()}
+    unit = page.context["draft"].asked["unit:原值"].question.field_name
+    above = keeper.post(staged, {**columns, unit: "万元", "do": "check"}, follow=True).text.partition('value="store"')[
+        0
+    ]
+    for words in ("→ 900,000 元（90 万元）", "→ ?", "<b>960,000 元（96 万元）</b>", "60,000 元 <small>· 第 5 行"):
+        assert words in above
+    keeper.post(staged, columns)
+    Import.objects.update(choices="")  # the file alone has to say it
+    staged, page = upload(keeper.get(f"{staged}left-out.csv").content.replace(",说不上来".encode(), ",设备".encode()))
+    assert "这些行退回以前是这样选的" in page.text
+    keeper.post(staged, columns)
+    assert added("name", "fen") == [("南街厂房", 900_000_00), ("水泵", 60_000_00), ("屋顶光伏", 350_000_00)]
+
+
+def test_the_command_prints_values_and_refuses_a_hint(village, tmp_path, capsys):
+    parser, path = argparse.ArgumentParser(), tmp_path / "表.csv"
+    add_list_import_parsers(parser.add_subparsers(required=True))
+
+    def run(text, *options):
+        path.write_text(text)
+        args = parser.parse_args(["assets", str(path), "--community", "HT", *options])
+        return args.run(args), capsys.readouterr().out
+
+    head = "名称,类别,原值\n"
+    hinted = f"1万元以上资产\n{head}甲楼,房屋,12000\n乙楼,房屋,500\n"
+    status, said = run(hinted)
+    assert (status, "--answer 'unit:原值=万元'" in said, added("fen")) == (2, True, [])
+    status, said = run(hinted, "--unit", "万元", "--dry-run")
+    assert (status, "账面价值 12000 → 120,000,000 元（1.2 亿元）" in said) == (0, True)
+    status, said = run(hinted, "--unit", "元")
+    assert (status, "账面价值：合计 12,500 元，最小 500 元（第 4 行），最大 12,000 元（第 3 行）" in said) == (0, True)
+    assert (run(hinted)[0], run(head)[0]) == (0, 1)  # all there already; no rows
+    assert run(f"{head}丙楼,房屋,8\n合计,,9\n")[0] == 2
+    assert run(f"{head}丙楼,房屋,8\n合计,,9\n", "--unit", "万元", "--answer", "total:原值=rows")[0] == 0
+    status, said = run(f"{head}丁楼,房屋,8000\n")
+    assert (status, "上次导入同样列名的表时选的是“万元”" in said) == (2, True)
+    assert added("fen") == [(12_000_00,), (500_00,), (80_000_00,)]

@@ -1,0 +1,180 @@
+"""Who gets a place: the window, the draw, slips, parties, kept places, and places given back."""
+
+from __future__ import annotations
+
+import pytest
+from django.http import Http404
+
+from mulin.apps.culture.actions import lottery, sign_ups
+from mulin.apps.culture.models import Activity, SignUp
+from mulin.apps.culture.queries import sign_up_lists
+from mulin.core.gate import SYSTEM
+from mulin.core.notifications.models import Notification
+from mulin.core.people import merging, personal_data
+from mulin.core.people.guests import GuestDetails
+from mulin.core.records import checks
+from mulin.core.records.models import Entry
+from mulin.core.refusals import Refusal
+from mulin.project.tick import run_minute_tick
+from tests.apps.culture.activity_setup import Class, at, card, neighbours, room
+from tests.pending_notifications import ring_everybody
+from tests.world import build
+
+
+@pytest.fixture
+def world(db):
+    return build()
+
+
+@pytest.fixture
+def people(world):
+    return neighbours(world.door, 27)
+
+
+def found():
+    return [one.what for one in checks.run_integrity_checks()]
+
+
+def test_27_want_20_places_and_the_tick_draws_them_overnight(world, people):
+    course = Class(world.gh, by=world.worker, seats=20)
+    course.sign(*people[:26])
+    sign_ups.sign_up_party(party=[people[26]], **course.how(by=card(people[26])))
+    run_minute_tick(at(1, 17))
+    assert (course.row.stage, len(course.standing("entered"))) == ("closed", 27)
+    late = sign_ups.sign_up_party(party=[world.wang], **course.how(1, 18))
+    run_minute_tick(at(2, 0.1))
+    assert (len(course.standing("in")), SignUp.objects.filter(lost=True).count()) == (20, 7)
+    assert sign_up_lists.find_parties_for_viewer(course.row, world.worker, late)[0].head.state == "waiting"
+    assert [Notification.objects.filter(text__contains=word).count() for word in ("抽中了", "没有抽中")] == [20, 7]
+    assert not [one for one in people if Entry.objects.filter(payload__regex=f"{one.name}|{one.uuid}").exists()]
+    assert not found()
+
+
+def test_if_all_fit_all_are_in_and_a_latecomer_takes_what_is_left(world, people):
+    course = Class(world.gh, seats=3)
+    course.sign(*people[:2])
+    for person in people[2:4]:  # the tick has not come yet
+        sign_ups.sign_up_party(party=[person], **course.how(1, 18))
+    assert [one.person for one in course.standing("in")] == people[:3]
+    assert [(one.person, one.lost) for one in course.standing("waiting")] == [(people[3], False)]
+    assert not found()
+
+
+def test_each_loss_adds_a_slip_and_staying_away_without_a_word_ends_them(world, people):
+    losses, ground = dict.fromkeys(people[:3], 0), people[:3]
+    for day in (0, 10, 20):
+        course = Class(world.gh, day=day, seats=1)
+        course.sign(*ground)
+        course.draw()
+        assert {one.person: one.slips - 1 for one in course.row.sign_ups.all()} == losses
+        for one in course.standing("waiting"):
+            losses[one.person] += 1
+        course.roll(course.standing("in"))
+    first, second = sorted(ground, key=losses.get)[1:]
+    course = Class(world.gh, day=30, seats=5)
+    course.sign(first, second)
+    course.draw().roll([world.li], excused=[course.row.sign_ups.get(person=first)])
+    assert losses[second] > 1
+    assert [sign_up_lists.count_lost_draws([one.pk])[one.pk] for one in (first, second)] == [losses[first], 0]
+
+
+def test_a_place_given_back_goes_to_the_next_that_fits_who_has_a_day(world, people):
+    course = Class(world.gh, seats=2, dates=4)
+    gone, _stays = course.sign(people[0], people[1])
+    course.draw()
+    party, slow, quick = (
+        sign_ups.sign_up_party(party=some, **course.how(2)) for some in (people[2:4], [people[4]], [people[5]])
+    )
+    with pytest.raises(Http404):
+        sign_ups.cancel_sign_up(code=gone, **course.how(2, by=card(people[5])))
+    sign_ups.cancel_sign_up(code=gone, **course.how(2, 10, card(people[0])))
+    assert [one.code for one in course.standing("offered")] == [slow]
+    with pytest.raises(Refusal, match="还没有轮到"):
+        sign_ups.accept_offered_place(code=party, **course.how(2, 11))
+    Notification.objects.update(way="sms")  # written news counts weekends too
+    ring_everybody(at(2, 10))
+    lottery.advance_due_lotteries(now=at(3, 9.9))
+    assert [one.code for one in course.standing("offered")] == [slow]
+    lottery.advance_due_lotteries(now=at(3, 10))
+    with pytest.raises(Refusal, match="时间过了"):
+        sign_ups.accept_offered_place(code=slow, **course.how(3, 11))
+    sign_ups.accept_offered_place(code=quick, **course.how(3, 11, card(people[5])))
+    assert [one.person for one in course.standing("in")] == [people[1], people[5]]
+    assert not Notification.objects.filter(text__contains="轮到您了", done_at=None).exists()
+    assert not found()
+
+
+def test_kept_places_are_not_drawn_and_open_ones_only_become_more(world, people):
+    course = Class(world.gh, by=world.worker, seats=4, kept=2)
+    course.sign(*people[:5])
+    with pytest.raises(Http404):
+        sign_ups.sign_up_party(party=[world.wang], kept=True, **course.how(by=card(world.wang)))
+    sign_ups.sign_up_party(party=[world.wang], kept=True, **course.how())
+    assert len(course.draw().standing("in")) == 3
+    with pytest.raises(Refusal, match="只能加，不能减"):
+        lottery.change_place_counts(places=4, kept=3, **course.how(2))
+    turn = course.standing("waiting")[0]
+    lottery.change_place_counts(places=4, kept=1, **course.how(2))
+    assert course.standing("offered") == [turn]
+    with pytest.raises(Refusal, match="只剩 0 个"):
+        sign_ups.sign_up_party(party=[world.li], kept=True, **course.how(2))
+    assert not found()
+
+
+def test_twice_on_a_list_and_a_party_too_large_are_refused(world, people):
+    course = Class(world.gh, by=world.worker, seats=3, room=room("小间", 3))
+    course.sign([world.wang, "小宝"])
+    for party, why in (
+        ([world.wang], "王桂芳已经在名单上"),
+        ([world.li, world.wang], "王桂芳已经在名单上"),
+        ([world.li, world.li], "李志强已经在名单上"),
+        ([world.li, "小 宝"], "已经有一位小宝"),
+        ([world.li, "王桂芳"], "王桂芳已经在名单上"),
+        ([world.li, GuestDetails("王桂芳")], "已经有一位王桂芳"),
+        (people[:4], "一共 4 位，这里只有 3 个位子"),
+    ):
+        with pytest.raises(Refusal, match=why):
+            course.sign(party)
+    sign_ups.sign_up_party(party=[world.li, "小宝"], namesake=True, **course.how())
+    for stranger in (world.stranger, card(people[1])):
+        with pytest.raises(Http404):
+            sign_ups.sign_up_party(party=[people[0]], **course.how(by=stranger))
+    assert SignUp.objects.count() == 4
+
+
+@pytest.mark.parametrize(
+    ("change", "finding"),
+    [
+        (lambda rows: rows.filter(rank=3).update(slips=2), "名单在截止以后被改过"),
+        (lambda rows: rows.filter(rank=3).delete(), "名单在截止以后被改过"),
+        (lambda rows: (rows.filter(rank=1).update(state="gone"), rows.filter(rank=3).update(state="in")), "不一样"),
+        (lambda rows: Activity.objects.update(words="别的话"), "和台账不一致"),
+    ],
+)
+def test_verify_sees_what_was_changed_after_closing(world, people, change, finding):
+    course = Class(world.gh, seats=1)
+    course.sign(*people[:3])
+    change(course.draw().row.sign_ups)
+    assert finding in " ".join(found())
+
+
+def test_an_erased_or_merged_winner_frees_her_place_and_the_list_still_checks(world, people):
+    course = Class(world.gh, seats=3, dates=3)
+    course.sign(*people[:6])
+    first, second, third = (one.person for one in course.draw().standing("in"))
+    waiting = course.standing("waiting")
+    personal_data.find_personal_data_store("activities").erase(first, SYSTEM, at(2, 9))
+    merging.apply_merge_rules(merging.MergeContext(second, third, SYSTEM, at(2, 10)))
+    lottery.advance_due_lotteries(now=at(2, 10))
+    assert course.standing("offered") == waiting[:2]
+    assert not SignUp.objects.filter(person__in=[first, third]).exists()
+    assert not found()
+
+
+def test_a_teacher_keeps_no_place_for_herself_and_takes_nobody_off_unheard(world):
+    course = Class(world.gh, seats=4, kept=2, leader=world.li)
+    teacher, (code,) = course.how(by=card(world.li)), course.sign(world.wang)
+    with pytest.raises(Refusal, match="不能给自己"):
+        sign_ups.sign_up_party(party=[world.li], kept=True, **teacher)
+    sign_ups.cancel_sign_up(code=code, **teacher)
+    assert f"报名号{code}退掉了" in Notification.objects.get(person=world.wang).text

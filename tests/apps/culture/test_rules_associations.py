@@ -1,0 +1,88 @@
+"""The steps of an association, the terms of filing and registering, and the credit code."""
+
+from __future__ import annotations
+
+from datetime import date
+
+from mulin.apps.culture.rules import associations
+from tests.boundary_values import refusal_of
+
+TERMS = associations.FilingRequirements(date(2027, 1, 1), 10, 500_00, ("章程", "名单", "照片"), "区里的办法")
+WAYS = {
+    "nothing": "",
+    "idea": "begun",
+    "filed": "begun filed",
+    "registered": "begun filed registered",
+    "asleep": "begun filed asleep",
+    "closed": "begun closed",
+}
+
+
+def fold(steps: str) -> str:
+    return associations.fold_association_state(f"association_{step}" for step in steps.split())
+
+
+def test_which_step_may_follow_which_state() -> None:
+    steps = ("begun", "applied", "returned", "filed", "registered", "asleep", "woke", "closed")
+    allowed = {
+        state: {step: fold(f"{way} {step}") for step in steps if not refusal_of(fold, f"{way} {step}")}
+        for state, way in WAYS.items()
+    }
+    assert allowed == {
+        "nothing": {"begun": "idea"},
+        "idea": {
+            "applied": "idea",
+            "returned": "idea",
+            "filed": "filed",
+            "registered": "registered",
+            "closed": "closed",
+        },
+        "filed": {"registered": "registered", "asleep": "asleep", "closed": "closed"},
+        "registered": {"asleep": "asleep", "closed": "closed"},
+        "asleep": {"woke": "filed", "closed": "closed"},
+        "closed": {},
+    }
+    assert refusal_of(fold, "filed").startswith("这个社团现在不能这样办")
+
+
+def test_it_wakes_as_what_it_was_and_other_entries_change_nothing() -> None:
+    assert [fold(""), fold("begun account filed registered asleep account woke")] == ["", "registered"]
+
+
+def test_the_usual_terms() -> None:
+    usual = {
+        step: (terms.members, terms.fen, len(terms.papers)) for step, terms in associations.DEFAULT_REQUIREMENTS.items()
+    }
+    assert usual == {"filed": (10, 0, 5), "registered": (50, 3_000_000, 6)}
+
+
+def test_terms_are_met_at_their_figures_and_all_that_lacks_is_named() -> None:
+    def lacks(members: int, fen: int, papers: tuple[str, ...] = TERMS.papers) -> str:
+        return refusal_of(associations.require_filing_requirements_met, TERMS, members=members, fen=fen, papers=papers)
+
+    assert lacks(10, 500_00) == lacks(11, 500_01) == ""
+    assert lacks(9, 500_00) == "成员要有 10 人，名单上现在是 9 人。 依据：区里的办法。"
+    assert lacks(10, 499_99) == "活动资金要有 500 元。 依据：区里的办法。"
+    assert lacks(10, 0, ("名单",)) == "活动资金要有 500 元。 还缺材料：章程、照片。 依据：区里的办法。"
+
+
+def test_committees_and_businesses_are_no_associations() -> None:
+    for name in ("桂花合唱团", "居委会之友", "店小二剧社"):
+        assert refusal_of(associations.require_resident_founders, "neighbours", name) == ""
+    for name in ("桂花居委会", "李村村民委员会", "便民超市 ", "老王理发店（东门）"):
+        assert "不算社团" in refusal_of(associations.require_resident_founders, "neighbours", name)
+    for founders in ("committee", "owners", "business"):
+        assert "不算社团" in refusal_of(associations.require_resident_founders, founders, "桂花合唱团")
+
+
+def test_the_check_sign_of_a_credit_code() -> None:
+    signs = {"91350100M000100Y4": "3", "0" * 17: "0", "1" + "0" * 16: "Y", "50000000000000000": "T"}
+    assert {first: associations.compute_credit_check_character(first) for first in signs} == signs
+
+
+def test_a_credit_code_has_18_signs_a_right_check_sign_and_begins_with_five() -> None:
+    assert associations.parse_credit_code(" ５0000000-00000000 0t") == "50000000000000000T"
+    for text in ("5000000000000000T", "500000000000000000T", "5O000000000000000T"):
+        assert refusal_of(associations.parse_credit_code, text).startswith("统一社会信用代码是 18 位")
+    assert refusal_of(associations.parse_credit_code, "50000000000000000U").startswith("这个代码抄错了一位")
+    assert refusal_of(associations.parse_credit_code, "91350100M000100Y43").startswith("这不是民政部门发的代码")

@@ -1,0 +1,33 @@
+"""Times and lengths as pages and papers say them."""
+
+from __future__ import annotations
+
+from django.utils.translation import override
+
+from mulin.apps.culture.rules import formatting
+from tests import boundary_values
+
+
+def test_times_are_those_of_shanghai(time_machine) -> None:
+    starts, ends = boundary_values.moment("2027-03-02 07:05"), boundary_values.moment("2027-03-02 13:30")
+    time_machine.move_to(starts)  # days of another year than today's are said with their year
+    assert formatting.format_time_range(starts, ends) == "07:05–13:30"
+    assert formatting.format_weekday_and_time(starts) == "3月2日 星期二 07:05"
+    assert formatting.format_day_and_hours(starts, ends) == "3月2日 星期二 07:05–13:30"
+
+
+def test_a_day_that_is_kept_has_its_year() -> None:
+    assert formatting.format_date_with_year(boundary_values.day("2027-03-02")) == "2027年3月2日"
+    with override("en"):
+        assert formatting.format_date_with_year(boundary_values.day("2027-03-02")) == "2 March 2027"
+
+
+def test_minutes_are_said_as_hours_and_minutes() -> None:
+    said = {0: "0 小时", 59: "59 分钟", 60: "1 小时", 61: "1 小时 1 分钟", 119: "1 小时 59 分钟", 1500: "25 小时"}
+    assert {minutes: formatting.format_duration(minutes) for minutes in said} == said
+
+
+def test_the_announced_rules_name_the_figures_that_hold() -> None:
+    first, slips, party, answer = formatting.describe_lottery_rules()
+    assert ("先报后报一样" in first, "多一支" in slips, "头一位" in party, "一天之内" in answer) == (True,) * 4
+    assert "SHA-256" in formatting.describe_draw_algorithm()

@@ -1,0 +1,262 @@
+"""Places and shifts, on both sides of each figure."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from django.urls import reverse
+
+from mulin.apps.culture.actions import attendance, dates, lottery, sign_ups, waiting_list_offers
+from mulin.apps.culture.actions.planning import PlaceSettings
+from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
+from mulin.apps.culture.queries import activities, sign_up_lists
+from mulin.apps.timebank.models import Help
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.records.days import record_missing_daily_checksums
+from tests.apps.culture.activity_setup import NAMES, card
+from tests.apps.culture.fixed_dates import NOW, add_room, announce, due_days, on, when
+from tests.boundary_values import day, moment, refusal_of
+from tests.browsers import signed_in
+from tests.world import World
+
+CLOSES = "2027-03-02 07:30"
+
+
+def limited(world: World, seats: int, kept: int = 0, **more: object) -> Activity:
+    return announce(world, when("2027-03-10 09:00", **more), seats=PlaceSettings(seats, kept, moment(CLOSES)))
+
+
+def sign(activity: Activity, size: int = 1, now: str = NOW, **more: bool) -> str:
+    """Sign up a party of new names; gives its state, or the refusal."""
+    first = activity.sign_ups.count()
+    refusal = refusal_of(sign_ups.sign_up_party, party=NAMES[first : first + size], **on(activity, now), **more)
+    return refusal or activity.sign_ups.latest("pk").state
+
+
+def advance(activity: Activity, now: str) -> Activity:
+    record_missing_daily_checksums(day(now[:10]), now=moment(now))
+    lottery.advance_due_lotteries(now=moment(now))
+    return Activity.objects.get(pk=activity.pk)
+
+
+def states(activity: Activity) -> list[str]:
+    return list(activity.sign_ups.order_by("pk").values_list("state", flat=True))
+
+
+def test_a_party_has_at_most_eight_people_and_no_more_than_the_open_places(world: World) -> None:
+    large, small = limited(world, 20), limited(world, 5, kept=2)
+    assert [sign(large, 9), sign(large, 8)] == ["一起报名最多 8 位，请分开报。", "entered"]
+    assert [sign(small, 4), sign(small, 3)] == ["你们一共 4 位，这里只有 3 个位子。", "entered"]
+    assert [sign(small, size, kept=True) for size in (3, 1, 2, 1)] == [
+        "留出的名额只剩 2 个。",
+        "in",
+        "留出的名额只剩 1 个。",
+        "in",
+    ]
+    assert sign_up_lists.compute_sign_up_totals(small) == sign_up_lists.SignUpTotals(all=5, placed=2, waiting=0, kept=2)
+
+
+def test_without_a_draw_the_room_fills_to_its_last_seat(world: World) -> None:
+    outing = announce(world, when("2027-03-01 14:00", room=add_room("小间", 4)))
+    full = "场地只坐得下 4 位，已经报满了。"
+    assert [sign(outing, size) for size in (3, 2, 1, 1)] == ["in", full, "in", full]
+    sign_ups.cancel_sign_up(code=outing.sign_ups.latest("pk").code, **on(outing))
+    assert [sign(outing, now=now) for now in ("2027-03-01 16:00", "2027-03-01 15:59")] == [
+        "这个活动已经办完或者取消了。",
+        "in",
+    ]
+
+
+def test_the_list_closes_on_the_minute_and_needs_no_draw_if_all_just_fit(world: World) -> None:
+    course = limited(world, 4, kept=1)
+    assert [sign(course, 2), sign(course, now="2027-03-02 07:29")] == ["entered", "entered"]
+    assert advance(course, "2027-03-02 07:29").stage == "open"
+    closed = advance(course, CLOSES)
+    assert (closed.stage, closed.closed_on, closed.drawn_for) == ("fits", day("2027-03-02"), 3)
+    assert sign(course, now=CLOSES) == "waiting"
+    assert states(course) == ["in", "in", "in", "waiting"]
+    assert sign_up_lists.compute_sign_up_totals(course) == sign_up_lists.SignUpTotals(
+        all=4, placed=3, waiting=1, kept=0
+    )
+
+
+def test_one_too_many_are_drawn_after_midnight_and_the_result_is_posted_that_day(world: World) -> None:
+    course = limited(world, 4, kept=1)
+    for _person in range(4):
+        sign(course)
+    closed = advance(course, "2027-03-02 23:59")
+    assert (closed.stage, closed.look_at) == ("closed", moment("2027-03-03 00:00"))
+    assert sign(course, now="2027-03-02 23:59") == "waiting"
+    assert advance(course, "2027-03-03 00:00").stage == "drawn"
+    assert list(course.sign_ups.exclude(rank=None).order_by("rank").values_list("rank", "state", "slips", "lost")) == [
+        (1, "in", 1, False),
+        (2, "in", 1, False),
+        (3, "in", 1, False),
+        (4, "waiting", 1, True),
+    ]
+    assert due_days(world, "culture.post", "2027-03-03 08:00") == ["2027-03-03"]
+    lottery.record_draw_posted(**on(course, "2027-03-04 07:00"))
+    assert Activity.objects.get().posted_on == day("2027-03-04")
+    assert due_days(world, "culture.post", "2027-03-04 08:00") == []
+    lottery.change_place_counts(places=5, kept=1, **on(course, "2027-03-04 09:00"))
+    assert course.sign_ups.get(state="offered").rank == 4, "who lost the draw goes before the latecomer"
+    sign_ups.accept_offered_place(code=course.sign_ups.get(rank=4).code, **on(course, "2027-03-04 09:00"))
+    assert not course.sign_ups.filter(lost=True).exists()
+
+
+def tell_offered(course: Activity, now: str) -> None:
+    for code in set(course.sign_ups.filter(state="offered").values_list("code", flat=True)):
+        waiting_list_offers.record_offer_told(code=code, **on(course, now))
+
+
+def test_free_places_are_offered_for_a_working_day_to_as_many_parties_as_fit(world: World) -> None:
+    course = limited(world, 3)
+    assert [sign(course, size, CLOSES) for size in (3, 2, 2, 1)] == ["in", "waiting", "waiting", "waiting"]
+    sign_ups.cancel_sign_up(code=course.sign_ups.earliest("pk").code, **on(course, "2027-03-04 10:00"))
+    tell_offered(course, "2027-03-04 10:00")
+    advance(course, "2027-03-05 16:59")
+    assert states(course)[3:] == ["offered", "offered", "waiting", "waiting", "offered"]
+    assert (sign_up_lists.count_free_places(course), sign_up_lists.compute_sign_up_totals(course)) == (
+        0,
+        sign_up_lists.SignUpTotals(all=5, placed=3, waiting=2, kept=0),
+    )
+    advance(course, "2027-03-05 17:00")
+    tell_offered(course, "2027-03-05 17:00")
+    assert advance(course, "2027-03-05 17:00").look_at == moment("2027-03-08 17:00")
+    assert states(course)[3:] == ["lapsed", "lapsed", "offered", "offered", "lapsed"]
+    assert [sign(course, size, "2027-03-05 18:00") for size in (2, 1)] == ["waiting", "in"]
+
+
+def test_which_numbers_of_places_can_be_set(world: World) -> None:
+    course = limited(world, 6, kept=3, room=add_room("小间", 8))
+    sign(course, 2, kept=True)
+
+    def change(total: int, kept: int, now: str = NOW) -> str:
+        return refusal_of(lottery.change_place_counts, places=total, kept=kept, **on(course, now))
+
+    assert [change(9, 3), change(8, 3)] == ["场地只坐得下 8 位。", ""]
+    assert [change(3, 3), change(4, 3)] == ["留出的名额要比总名额少。", ""]
+    assert [change(6, 1), change(6, 2)] == ["留出的名额已经给了 2 位，不能比这还少。", ""]
+    assert [change(6, 3, CLOSES), change(7, 3, CLOSES)] == ["报名已经截止，公开的 4 个名额只能加，不能减。", ""]
+
+
+def test_staying_away_ends_only_the_losses_up_to_the_last_day_she_missed(world: World) -> None:
+    def list_her(activity: Activity, **columns: object) -> None:
+        SignUp.objects.create(activity=activity, person=world.wang, code="1000", signed_at=moment(NOW), **columns)
+
+    for closed in ("2027-03-16", "2027-03-17", "2027-03-18", "2027-03-18"):
+        other = announce(world, "2027-04-01 09:00")
+        Activity.objects.filter(pk=other.pk).update(closed_on=day(closed))
+        list_her(other, state="waiting", lost=True)
+    missed = announce(world, "2027-03-10 06:00", "2027-03-17 05:00")
+    list_her(missed, state="in")
+    losses = [sign_up_lists.count_lost_draws([world.wang.pk])[world.wang.pk]]
+    for order in (1, 2):
+        attendance.record_attendance(order=order, came=[world.li], **on(missed, "2027-03-19 09:00"))
+        losses.append(sign_up_lists.count_lost_draws([world.wang.pk])[world.wang.pk])
+    attendance.record_attendance(order=1, came=[world.wang], **on(missed, "2027-03-19 09:00"))
+    assert [*losses, sign_up_lists.count_lost_draws([world.wang.pk])[world.wang.pk]] == [4, 4, 2, 4]
+
+
+def help_at(activity: Activity, *people: object, now: str = NOW) -> str:
+    return refusal_of(sign_ups.sign_up_helpers, order=1, people=people, **on(activity, now))
+
+
+def test_a_shift_takes_as_many_helpers_as_are_wanted_until_it_ends(world: World) -> None:
+    stall = announce(world, when("2027-03-10 09:00", helpers=3), kind="stall")
+    assert help_at(stall, "赵春兰") == ""
+    assert "帮手已经够了" in help_at(stall, "钱春兰", "孙春兰", "周春兰")
+    assert activities.get_activity_or_404(stall.number, SYSTEM, moment(NOW)).slots[0].gap == 2
+    assert "已经结束了" in help_at(stall, "钱春兰", now="2027-03-10 11:00")
+    assert help_at(stall, "钱春兰", "孙春兰", now="2027-03-10 10:59") == ""
+    assert not activities.list_understaffed_occasions(moment(NOW)).exists()
+    fewer = [
+        refusal_of(dates.move_occasion, order=1, to=when("2027-03-10 09:00", helpers=n), why="", **on(stall))
+        for n in (2, 3)
+    ]
+    assert ("已经有 3 位答应" in fewer[0], fewer[1]) == (True, "")
+
+
+def test_a_shift_is_given_back_until_it_ends(world: World) -> None:
+    stall = announce(world, when("2027-03-10 09:00", helpers=1), kind="stall")
+    help_at(stall, world.wang)
+    code, times = stall.sign_ups.get().code, ("2027-03-10 11:00", "2027-03-10 10:59")
+    assert [sign_up_lists.list_own_upcoming_sign_ups(card(world.wang), moment(now)).count() for now in times] == [0, 1]
+    assert [refusal_of(sign_ups.cancel_sign_up, code=code, **on(stall, now)) for now in times] == [
+        "已经办过了，不用再退。",
+        "",
+    ]
+    assert states(stall) == ["gone"]
+
+
+def test_a_helper_may_go_from_one_shift_straight_to_the_next(world: World) -> None:
+    first, second, third = (
+        announce(world, when(f"2027-03-10 {at}", helpers=1), kind="stall") for at in ("09:00", "10:59", "11:00")
+    )
+    assert [bool(help_at(stall, world.wang)) for stall in (first, second, third)] == [False, True, False]
+    for starts, state in (("2027-03-10 07:00", "in"), ("2027-03-10 07:01", "gone")):
+        dates.move_occasion(order=1, to=when(starts, helpers=1), why="提早", **on(third))
+        assert states(third) == [state]
+
+
+def test_missing_helpers_are_a_task_from_three_days_before_until_the_end(world: World) -> None:
+    announce(world, when("2027-03-10 09:00", helpers=1), kind="stall")
+    times = ("2027-03-07 09:00", "2027-03-07 09:01", "2027-03-10 10:59", "2027-03-10 11:00")
+    assert [due_days(world, "culture.helpers", now) for now in times] == [[], ["2027-03-10"], ["2027-03-10"], []]
+
+
+def test_a_roll_is_taken_from_the_start_and_is_due_three_days_after_the_end(world: World) -> None:
+    course = announce(world, "2027-03-10 05:00")
+
+    def take(now: str, guests: int = 0) -> str:
+        return refusal_of(
+            attendance.record_attendance, order=1, came=[world.wang, "路过的人"], guests=guests, **on(course, now)
+        )
+
+    assert [due_days(world, "culture.roll", now) for now in ("2027-03-10 06:59", "2027-03-10 07:00")] == [
+        [],
+        ["2027-03-13"],
+    ]
+    assert [take("2027-03-10 04:59"), take("2027-03-10 05:00")] == ["这一场还没有开始，开始了再点名。", ""]
+    wrong = "请核对没有留名字的人数。"
+    assert [take("2027-03-10 07:00", guests) for guests in (-1, 50_001, 50_000)] == [wrong, wrong, ""]
+    assert Occasion.objects.values_list("came", "guests").get() == (50_002, 50_000)
+    Presence.objects.filter(person=world.wang).update(person=None)  # as erasure leaves it
+    assert attendance.record_attendance(order=1, came=[world.li], guests=3, **on(course, "2027-03-11 07:00")).came == 5
+
+
+def test_hours_are_confirmed_from_the_end_within_a_week_and_count_from_signing_up(world: World) -> None:
+    stall = announce(world, when("2027-03-10 09:00", helpers=2), kind="stall", leader=world.li)
+    help_at(stall, world.wang, now="2027-03-10 09:30")
+    attendance.record_attendance(order=1, came=[world.wang], signed=True, **on(stall, "2027-03-10 10:59"))
+    early, ended = "2027-03-10 10:59", "2027-03-10 11:00"
+    assert [due_days(world, "culture.hours", now) for now in (early, ended)] == [[], ["2027-03-17"]]
+    refused = [
+        refusal_of(attendance.confirm_helper_shifts, order=1, **on(stall, now) | {"by": world.worker})
+        for now in (early, ended)
+    ]
+    assert refused == ["还没有到结束的时间，帮完了再记。", ""]
+    assert Help.objects.values_list("began", "ended").get() == (moment("2027-03-10 09:30"), moment(ended))
+
+
+def test_a_shift_that_was_signed_for_on_paper_is_typed_after_it_ended_and_counts_whole(
+    world: World, time_machine
+) -> None:
+    stall = announce(world, when("2027-03-10 09:00", helpers=2), kind="stall", leader=world.li)
+    after = on(stall, "2027-03-12 09:00") | {"by": world.worker}
+
+    def type_paper(day: str, **more: object) -> str:
+        signed_on = moment(f"{day} 09:00").date()
+        return refusal_of(sign_ups.sign_up_helpers, order=1, people=[world.wang], signed_on=signed_on, **after | more)
+
+    assert ["报名的日子要在" in type_paper(day) for day in ("2026-01-01", "2027-03-11")] == [True, True]
+    assert "请同事来补录" in type_paper("2027-03-10", by=replace(world.worker, name=world.wang.name))
+    herself = Viewer(ref="card:wang", person=str(world.wang.uuid))
+    assert "请社区工作人员补录" in type_paper("2027-03-10", by=herself)
+    time_machine.move_to(after["now"])
+    client = signed_in("gh-worker", "worker", world.gh)
+    page, typed = reverse("culture:occasion", args=[stall.number, 1]), {"do": "help", "who": world.wang.name}
+    assert client.post(page, typed).status_code == 422
+    assert client.post(page, typed | {"signed_on": "2027-03-10"}).status_code == 302
+    attendance.record_attendance(order=1, came=[world.wang], signed=True, **after)
+    assert Help.objects.values_list("began", "ended").get() == (moment("2027-03-10 09:00"), moment("2027-03-10 11:00"))

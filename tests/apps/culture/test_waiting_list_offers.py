@@ -1,0 +1,169 @@
+"""The time to answer for a place that came free, kept places that stay empty, and the end of signing up."""
+
+from __future__ import annotations
+
+import pytest
+
+from mulin.apps.culture.actions import dates, lottery, planning, sign_up_deadline, sign_ups
+from mulin.apps.culture.actions.planning import ActivityDescription, OccasionPlan, PlaceSettings
+from mulin.apps.culture.models import Activity, SignUp
+from mulin.core.gate import SYSTEM
+from mulin.core.notifications.models import Notification
+from mulin.core.records import checks, tasks
+from mulin.core.refusals import Refusal
+from mulin.project.tick import run_minute_tick
+from tests.apps.culture.activity_setup import neighbours
+from tests.boundary_values import moment
+from tests.pending_notifications import ring, waiting_for
+
+
+class Outing:
+    """One place. Signing up ended on Monday 1 March 2027; the first has the place, and two wait."""
+
+    def __init__(self, world, *days: str, kept: int = 0) -> None:
+        self.world, self.people = world, neighbours(world.door, 4)
+        self.number = planning.announce_activity(
+            kind="outing",
+            words=ActivityDescription("看梅花"),
+            place=world.gh,
+            when=[self.when(day) for day in days],
+            seats=PlaceSettings(1 + kept, kept, moment("2027-03-01 17:00")),
+            by=SYSTEM,
+            now=moment("2027-02-25 09:00"),
+        ).number
+        self.codes = [sign_ups.sign_up_party(party=self.people[:1], **self.at("2027-02-26 09:00"))]
+        self.codes += [sign_ups.sign_up_party(party=[one], **self.at("2027-03-02 09:00")) for one in self.people[1:3]]
+
+    @staticmethod
+    def when(day: str) -> OccasionPlan:
+        return OccasionPlan(moment(f"{day} 08:00"), moment(f"{day} 12:00"), spot="东门")
+
+    def at(self, when: str) -> dict:
+        return {"number": self.number, "by": self.world.worker, "now": moment(when)}
+
+    def free(self, when: str) -> Outing:
+        sign_ups.cancel_sign_up(code=self.codes[0], **self.at(when))
+        return self
+
+    def states(self, when: str) -> list[str]:
+        run_minute_tick(moment(when))
+        return [SignUp.objects.filter(code=code).earliest("pk").state for code in self.codes[1:]]
+
+    def tasks(self, when: str) -> list[str]:
+        return [task.text for task in tasks.list_open_tasks(self.world.worker, now=moment(when), only="culture.offer")]
+
+
+def test_her_time_begins_when_she_is_rung_and_skips_the_weekend(world):
+    outing = Outing(world, "2027-03-25").free("2027-03-05 17:30")
+    her, following = outing.people[1:3]
+    assert outing.states("2027-03-12 08:00") == ["offered", "waiting"]
+    assert outing.tasks("2027-03-12 08:00") == ["看梅花"]
+    assert Notification.objects.filter(person=her).count() == 1
+    assert ring(her, moment("2027-03-12 09:20")) == [
+        "“看梅花”：空出了名额，轮到您了。要来的话，请在3月15日（星期一）下午5点以前回个话，打电话或者到窗口都行。"
+    ]
+    assert outing.tasks("2027-03-12 09:30") == []
+    assert outing.states("2027-03-15 16:59") == ["offered", "waiting"]
+    with pytest.raises(Refusal, match="时间过了"):
+        sign_ups.accept_offered_place(code=outing.codes[1], **outing.at("2027-03-15 17:00"))
+    assert outing.states("2027-03-15 17:00") == ["lapsed", "offered"]
+    assert "3月16日（星期二）下午5点" in waiting_for(following, moment("2027-03-15 17:00"))[0]
+
+
+def test_an_offer_ends_when_the_bus_goes_and_who_never_heard_has_not_lapsed(world):
+    outing = Outing(world, "2027-03-10").free("2027-03-09 18:00")
+    assert "3月10日（星期三）上午8点以前" in waiting_for(outing.people[1], moment("2027-03-09 18:05"))[0]
+    assert waiting_for(outing.people[1], moment("2027-03-10 08:00")) == []
+    with pytest.raises(Refusal, match="已经开始、办完或者取消"):
+        sign_ups.accept_offered_place(code=outing.codes[1], **outing.at("2027-03-10 08:00"))
+    assert outing.states("2027-03-10 08:00") == ["waiting", "waiting"]
+
+
+def test_a_place_in_a_course_is_offered_beyond_its_next_lesson(world):
+    outing = Outing(world, "2027-03-10", "2027-03-17").free("2027-03-09 18:00")
+    ring(outing.people[1], moment("2027-03-09 18:00"))
+    assert outing.states("2027-03-10 17:59") == ["offered", "waiting"]
+
+
+def test_a_cancelled_outing_takes_no_yes_and_she_has_her_turn_when_it_is_on_again(world):
+    outing = Outing(world, "2027-03-25").free("2027-03-08 09:00")
+    ring(outing.people[1], moment("2027-03-08 09:00"))
+    dates.cancel_occasion(order=1, why="下雨", **outing.at("2027-03-08 10:00"))
+    with pytest.raises(Refusal, match="取消了"):
+        sign_ups.accept_offered_place(code=outing.codes[1], **outing.at("2027-03-08 10:00"))
+    assert outing.states("2027-03-08 10:01") == ["waiting", "waiting"]
+    dates.move_occasion(order=1, to=outing.when("2027-03-26"), why="天晴了", **outing.at("2027-03-15 10:00"))
+    assert outing.states("2027-03-15 10:01") == ["offered", "waiting"]
+
+
+def test_she_hears_of_a_shorter_time_when_the_outing_is_brought_forward(world):
+    outing = Outing(world, "2027-03-25").free("2027-03-05 09:00")
+    ring(outing.people[1], moment("2027-03-05 09:00"))
+    dates.move_occasion(order=1, to=outing.when("2027-03-06"), why="花开早了", **outing.at("2027-03-05 10:00"))
+    outing.states("2027-03-05 10:01")
+    assert "3月6日（星期六）上午8点以前回个话" in ring(outing.people[1], moment("2027-03-05 11:00"))[-1]
+
+
+def test_an_offer_whose_message_was_lost_is_put_down_again(world):
+    outing = Outing(world, "2027-03-25").free("2027-03-08 09:00")
+    Notification.objects.all().delete()
+    assert outing.states("2027-03-09 00:00") == ["offered", "waiting"]
+    assert "轮到您了" in waiting_for(outing.people[1], moment("2027-03-09 09:00"))[0]
+
+
+def test_empty_kept_places_go_to_those_who_wait_on_the_last_working_day(world):
+    outing = Outing(world, "2027-03-15", kept=3)
+    assert outing.states("2027-03-12 11:59") == ["waiting", "waiting"]
+    assert outing.states("2027-03-12 12:00") == ["offered", "offered"]
+    assert Activity.objects.get().kept == 1
+    sign_ups.sign_up_party(party=[world.wang], kept=True, **outing.at("2027-03-12 13:00"))
+    assert not list(checks.run_integrity_checks())
+
+
+def test_a_place_kept_at_the_last_moment_stays_for_whom_it_is_meant(world):
+    outing = Outing(world, "2027-03-15")
+    lottery.change_place_counts(places=2, kept=1, **outing.at("2027-03-13 09:00"))
+    assert outing.states("2027-03-13 10:59") == ["waiting", "waiting"]
+    assert outing.states("2027-03-13 11:00") == ["offered", "waiting"]
+
+
+@pytest.fixture
+def course(world):
+    made = planning.announce_activity(
+        kind="course",
+        words=ActivityDescription("剪纸"),
+        place=world.gh,
+        when=[Outing.when("2027-04-20")],
+        seats=PlaceSettings(8),
+        by=SYSTEM,
+        now=moment("2027-03-01 09:00"),
+    )
+    how = {"number": made.number, "by": world.worker, "now": moment("2027-03-01 14:00")}
+    sign_ups.sign_up_party(party=[world.wang], **how)
+    return how
+
+
+@pytest.mark.parametrize(
+    ("day", "closes"),
+    [("2027-04-19", "2027-04-17 17:00"), ("2027-03-20", "2027-03-17 17:00"), ("2027-03-02", "2027-03-01 23:00")],
+)
+def test_signing_up_ends_earlier_when_the_first_date_is_brought_forward(course, day, closes):
+    dates.move_occasion(order=1, to=Outing.when(day), why="月份写错了", **course)
+    assert Activity.objects.get().closes_at == moment(closes)
+    run_minute_tick(moment(closes))
+    assert SignUp.objects.get().state == "in"
+    assert not list(checks.run_integrity_checks())
+
+
+def test_a_worker_changes_the_end_of_signing_up_until_the_list_is_closed(world, course):
+    for typed, why in (("2027-04-20 07:00", "前一天截止"), ("2027-03-01 14:30", "不到一小时")):
+        with pytest.raises(Refusal, match=why):
+            sign_up_deadline.change_sign_up_deadline(closes_at=moment(typed), **course)
+    sign_up_deadline.change_sign_up_deadline(closes_at=moment("2027-03-10 12:00"), **course)
+    assert waiting_for(world.wang, course["now"]) == [
+        "“剪纸”：报名改到3月10日（星期三）下午12点截止，第二天早上出结果。"
+    ]
+    with pytest.raises(Refusal, match="已经截止"):
+        sign_up_deadline.change_sign_up_deadline(
+            closes_at=moment("2027-03-20 12:00"), **course | {"now": moment("2027-03-10 12:00")}
+        )

@@ -1,0 +1,208 @@
+"""Those concerned hear of each step, and the next step stands on a page with its day."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+from typing import Any
+
+import pytest
+from django.test import Client
+from django.urls import reverse
+from django.utils import timezone
+
+from mulin.apps.deliberation import actions
+from mulin.apps.deliberation.actions import notifying
+from mulin.apps.deliberation.models import Resolution
+from mulin.apps.voice.actions import unit_actions
+from mulin.apps.voice.actions.photos import Photo
+from mulin.apps.voice.models import Commitment, Matter
+from mulin.core.access.viewers import SLIPS
+from mulin.core.gate import SYSTEM, Grant, Viewer
+from mulin.core.meetings import actions as meetings
+from mulin.core.meetings.models import AgendaItem, Meeting
+from mulin.core.meetings.queries import load_meeting_state
+from mulin.core.notifications.models import Notification
+from mulin.core.people.models import Person
+from mulin.core.records import tasks as records_tasks
+from mulin.core.records.day_corrections import correct_record_dates
+from mulin.core.records.days import end_of_day, to_local_date
+from tests import world
+from tests.apps.deliberation.meeting_outcomes import findings, tasks, told
+from tests.apps.deliberation.parking_story import Story, hang
+from tests.browsers import signed_in
+
+pytestmark = pytest.mark.django_db
+
+
+def test_who_spoke_and_who_is_invited_hear_each_step_once(story: Story) -> None:
+    wang = Person.objects.get(name="王桂芳")
+    for word in ("开会通知", "公示到", "生效了"):
+        assert (len(told(wang, word)), len(told(story.unit, word))) == (1, 1), word
+    assert len(told(wang, "照动议办")) == 1
+    assert told(story.unit, "留到下次")
+    assert not told(Person.objects.get(name="李志强"))
+
+
+def test_the_due_day_is_told_once(story: Story) -> None:
+    for days, times in ((16, 0), (17, 1), (18, 1)):
+        notifying.send_due_duty_reminders(now=story.start + timedelta(days=days))
+        assert len(told(story.unit, "日子到了")) == times
+
+
+def test_a_duty_without_a_matter_is_on_its_units_page_until_it_is_done(story: Story) -> None:
+    unit, url = signed_in("unit-gh-property", None, story.place), tasks(story.keeper)["resolutions.duty"].url
+    assert url in unit.get("/unit/").content.decode()
+    assert signed_in("unit-water", None, story.place).post(url, {"text": "数了"}).status_code == 404
+    assert unit.post(url, {"text": "数了，十二辆"}).status_code == 302
+    assert url not in unit.get("/unit/").content.decode()
+    assert told(Person.objects.get(name="王桂芳"), "十二辆")
+    hang(story, timezone.now())
+    assert "立牌子" in unit.get("/unit/").content.decode()
+
+
+def test_an_item_without_a_number_comes_back_and_another_day_asks_again(story: Story) -> None:
+    now, unit = timezone.now(), signed_in("unit-gh-property", None, story.place)
+    how: dict[str, Any] = {"number": tasks(story.keeper)["meetings.call"].key, "by": story.keeper, "now": now}
+    assert AgendaItem.objects.get(meeting__thread__number=how["number"]).title == "晚上外来的车"
+    meetings.call_meeting(starts_at=now + timedelta(days=9), room="三楼", **how)
+    meetings.invite_to_meeting(unit=story.unit, **how)
+    url = tasks(story.keeper)["meetings.invitation"].url
+    assert unit.post(url, {"answer": "comes"}).status_code == 302
+    assert "参加会议" in unit.get("/unit/").content.decode()
+    assert "meetings.invitation" not in tasks(story.keeper)
+    meetings.call_meeting(starts_at=now + timedelta(days=10), room="三楼", **how)
+    assert "答复会议邀请" in unit.get("/unit/").content.decode()
+    assert "再回个话" in Notification.objects.get(about=how["number"], done_at=None).text
+    assert tasks(story.keeper)["meetings.hold"].due == to_local_date(now) + timedelta(days=10)
+    meetings.cancel_meeting(reason="台风", **how)
+    assert "台风" in Notification.objects.get(about=how["number"], done_at=None).text
+    assert AgendaItem.objects.get(meeting__state="wanted").title == "晚上外来的车"
+    assert not findings()
+
+
+def test_minutes_and_posting_ask_for_the_next_step(story: Story) -> None:
+    def waiting(number: str) -> list[tuple[str, object]]:
+        return [
+            (one.kind.name, one.due)
+            for one in records_tasks.list_open_tasks(story.keeper, now=now)
+            if one.key == number
+        ]
+
+    now, meeting = timezone.now(), Meeting.objects.get(thread__number=story.council)
+    assert waiting(story.council) == [("meetings.minutes", load_meeting_state(meeting).minutes_by)]
+    meetings.post_minutes(number=story.council, text="纪要", by=story.keeper, now=now)
+    assert waiting(story.council) == [("meetings.confirm", to_local_date(now) + timedelta(days=7))]
+    meetings.confirm_minutes(number=story.council, version=1, signed=story.seats[:2], by=story.keeper, now=now)
+    assert not waiting(story.council)
+    assert waiting(story.waiting)[0][0] == "resolutions.post"
+    hang(story, now)
+    assert waiting(story.waiting)[0] == ("resolutions.force", Resolution.objects.get(state="posted").posted_until)
+    assert not {name for name in tasks(Viewer(grants=(Grant("meeting.call", "BG/YX/"),))) if name.startswith("resol")}
+
+
+def test_an_opinion_waits_for_its_answer_and_she_hears_it(story: Story) -> None:
+    li = Person.objects.get(name="李志强")
+    how: dict[str, Any] = {"number": story.council, "by": story.keeper, "now": timezone.now()}
+    seat = meetings.sign_in_attendee(person=li, at=story.start, **how).uuid
+    given = actions.record_opinion(item=3, seat=seat, side="against", text="字太小", at=story.start, **how)
+    assert "meetings.opinions" in tasks(story.keeper)
+    actions.answer_opinion(opinion=given.uuid, answer="adopted", reason="字放大一倍", **how)
+    hang(story, how["now"])
+    assert "meetings.opinions" not in tasks(story.keeper)
+    assert told(li, "采纳：字放大一倍")
+    assert told(li, "公示到")
+
+
+def test_a_revoked_resolution_leaves_no_promise_behind(story: Story) -> None:
+    actions.revoke_resolution(number=story.resolution, reason="改建车库", by=story.keeper, now=timezone.now())
+    assert Commitment.objects.get().dropped_at
+    assert Matter.objects.filter(phase="accepted", due_at__gt=timezone.now()).exists()
+    assert "这一项不再办" in Client().get(reverse("voice:thread", args=[story.matter])).content.decode()
+    assert not findings()
+
+
+def test_a_duty_whose_matter_ended_meanwhile_stands_alone(story: Story) -> None:
+    now, unit = timezone.now(), Viewer(ref="login:unit", groups=frozenset({str(story.unit.uuid)}))
+    due = to_local_date(now) + timedelta(days=40)
+    actions.add_duty(
+        number=story.waiting, owner=story.unit, what="补漆", matter=story.matter, due=due, by=SYSTEM, now=now
+    )
+    hang(story, now)
+    unit_actions.deliver_commitment(
+        number=story.matter,
+        commitment=Commitment.objects.get().uuid,
+        text="划了",
+        photos=[Photo(world.photo())],
+        by=unit,
+        now=now,
+    )
+    actions.put_resolution_in_force(number=story.waiting, by=story.keeper, now=now + timedelta(days=20))
+    assert any("补漆" in task.text for task in records_tasks.list_open_tasks(unit, now=now))
+    assert not findings()
+
+
+def test_her_slip_shows_the_call_and_the_posting(story: Story, client: Client) -> None:
+    def shown() -> list[str]:
+        page = client.get(f"/slip/{story.matter}/").content.decode()
+        return [words for words in ("三楼东厅", "正在公示") if words in page]
+
+    session = client.session
+    session[SLIPS] = [story.matter]
+    session.save()
+    how: dict[str, Any] = {"number": tasks(story.keeper)["meetings.call"].key, "by": SYSTEM, "now": timezone.now()}
+    meetings.call_meeting(starts_at=how["now"] + timedelta(days=9), room="三楼东厅", **how)
+    assert shown() == []
+    meetings.add_agenda_item(title="车位", about=story.matter, **how)
+    assert shown() == ["三楼东厅"]
+    meetings.call_meeting(starts_at=how["now"] - timedelta(days=1), room="三楼东厅", **how)
+    assert shown() == []
+    meetings.cancel_meeting(reason="台风", **how)
+    hang(story, how["now"])
+    assert shown() == ["正在公示"]
+
+
+def test_notice_and_material_are_asked_for_before_it_is_too_late(story: Story) -> None:
+    def days_before() -> int | None:
+        task = tasks(story.keeper).get("meetings.prepare")
+        return (to_local_date(start) - task.due).days if task else None
+
+    how: dict[str, Any] = {"by": story.keeper, "now": timezone.now()}
+    start = how["now"] + timedelta(days=12)
+    how["number"] = meetings.create_meeting(title="晾衣架", place=story.place, procedure="council", **how).thread.number
+    meetings.add_agenda_item(title="装在哪里", **how)
+    meetings.call_meeting(starts_at=start, room="三楼", **how)
+    assert days_before() == 3
+    meetings.record_notice_posted(where="公开栏", posted_at=how["now"], **how)
+    assert days_before() == 2
+    meetings.publish_item_material(order=1, text="两种报价", **how)
+    assert days_before() is None
+    start += timedelta(days=7)
+    meetings.call_meeting(starts_at=start, room="三楼", **how)
+    assert days_before() == 3
+    assert not findings()
+
+
+def list_waiting(word: str) -> list[str]:
+    rows = Notification.objects.filter(person__name="王桂芳", done_at=None, text__contains=word)
+    return list(rows.values_list("text", flat=True))
+
+
+def test_a_reminder_and_the_call_for_objections_leave_the_list_when_they_are_overtaken(story: Story) -> None:
+    assert not list_waiting("有异议可以")
+    notifying.send_due_duty_reminders(now=story.start + timedelta(days=17))
+    assert len(list_waiting("日子到了")) == 1
+    actions.revoke_resolution(number=story.resolution, reason="改建车库", by=story.keeper, now=timezone.now())
+    assert not list_waiting("日子到了")
+
+
+def test_a_corrected_day_of_posting_replaces_the_last_day_that_people_were_given(story: Story) -> None:
+    now = timezone.now()
+    hang(story, now)
+    row = Resolution.objects.get(state="posted")
+    first = set(Notification.objects.filter(about=story.waiting, done_at=None).values_list("number", "stale_at"))
+    assert {stale_at for _number, stale_at in first} == {end_of_day(row.posted_until)}
+    correct_record_dates(row=row, days={"resolution_posted_0": now - timedelta(days=1)}, by=story.keeper, now=now)
+    last = row.posted_until - timedelta(days=1)
+    waiting = Notification.objects.filter(about=story.waiting, done_at=None)
+    assert sorted(one.number for one in waiting) == sorted(number for number, _stale_at in first)
+    assert all(f"张贴的日子更正了：贴在北门，公示到{last.month}月{last.day}日" in one.text for one in waiting)

@@ -1,0 +1,93 @@
+"""What comes first: options, slips, and the motion they suggest."""
+
+from __future__ import annotations
+
+from uuid import uuid4
+
+import pytest
+from django.test import Client
+from django.utils import timezone
+
+from mulin.apps.deliberation.queries.meeting import load_meeting_record
+from mulin.apps.deliberation.queries.minutes import draft_minutes
+from mulin.apps.deliberation.rules.option_ballots import parse_option_ballot
+from mulin.core.gate import ANONYMOUS
+from mulin.core.meetings.models import Meeting
+from mulin.core.publications import priorities
+from mulin.core.records import checks
+from mulin.core.refusals import Refusal
+from tests.apps.deliberation.meeting_setup import NAMES, Evening, begin
+
+LIST = {"item": 1, "money": "八千元", "text": "长凳 5000\n路灯 4000\n坡道 2000", "most": 2}
+
+
+@pytest.fixture
+def evening(db: None) -> Evening:
+    held = begin(items=1)
+    for name in NAMES[:5]:
+        held.does("come", who=name)
+    held.does("open")
+    return held
+
+
+@pytest.mark.parametrize(
+    ("typed", "top", "slip"),
+    [
+        ("31", 9, (1, 3)), ("１，３。", 9, (1, 3)), ("①③", 20, (1, 3)), ("一三", 20, (1, 3)), ("13", 20, (13,)),
+        ("十二 3", 20, (3, 12)), ("0", 3, ()), ("X", 3, "void"),
+    ],
+)  # fmt: skip
+def test_a_slip_is_read(typed: str, top: int, slip: object) -> None:
+    assert parse_option_ballot(typed, top) == slip
+
+
+@pytest.mark.parametrize("typed", ["1-3", "4", "10", "十二", "长凳", "。"])
+def test_a_slip_is_not_guessed(typed: str) -> None:
+    with pytest.raises(Refusal, match="看不懂"):
+        parse_option_ballot(typed, 3)
+
+
+def test_from_the_list_to_the_wall(evening: Evening) -> None:
+    assert "还没有列出选项" in evening.does("slips", item=1, text="1")
+    evening.does("options", **LIST)
+    assert evening.keeper.get(f"/meetings/{evening.number}/paper/options/").text.count("1. 长凳") == 5
+    evening.does("slips", item=1, text="12\n1 2\n1、3\nx")
+    text = "用 7,000 元办：长凳（5,000 元）、坡道（2,000 元）。"
+    assert f"{text}</textarea>" in evening.page()
+    evening.does("move", item=1, who="1", text=text)
+    evening.does("second", item=1, who="2")
+    evening.does("vote", item=1)
+    evening.does("count", item=1, hand_yes=5)
+    assert priorities.list_budget_results(evening.number, ANONYMOUS) == []
+    evening.does("result", item=1, text=text)
+    assert "已经记了结果" in evening.sends("slips", item=1, text="2")["error"]
+    evening.does("end")
+    pages = [Client().get(f"/meetings/{evening.number}/{more}").text for more in ("", "paper/result/")]
+    for page in (*pages, draft_minutes(load_meeting_record(Meeting.objects.get()), now=timezone.now())):
+        assert all(part in page for part in ("还差 3,000 元", "再多 2 个勾", "收回 4 张", "作废 1 张", "剩 1,000 元"))
+    assert [row.name for row in priorities.list_budget_results(evening.number, ANONYMOUS)[0].rows] == [
+        "长凳",
+        "坡道",
+        "路灯",
+    ]
+    assert list(checks.run_integrity_checks()) == []
+
+
+def test_mistakes_at_the_table(evening: Evening) -> None:
+    assert "路灯 800-900</textarea>" in evening.does("options", **LIST | {"text": "长凳 5000\n路灯 800-900"})
+    evening.does("options", **LIST)
+    assert "超过了 2 项" in evening.does("slips", item=1, text="1\n123")
+    assert "写了两次" in evening.does("slips", item=1, text="11")
+    act = uuid4()
+    for _again in range(2):
+        assert evening.sends("slips", act=act, item=1, text="1\n1\n1\n2\n2")["said"] == "第 5 张：2"
+    assert "多于能投票的 5 位" in evening.does("slips", item=1, text="3")
+    assert "没有第 6 张" in evening.does("slip", item=1, slip=6, text="1")
+    evening.does("slip", item=1, slip=3, text="删")
+    assert "“长凳”、“路灯”勾数一样" in evening.page()
+    assert evening.sends("slips", item=1, text="2")["said"] == "第 6 张：2"
+    assert "重新勾" in evening.sends("options", **LIST)["error"]
+    before = timezone.now()
+    evening.does("options", **LIST, anew="1")
+    assert "收回" not in evening.page()
+    assert "重新列过" in evening.sends("slips", item=1, text="1", at=before.isoformat())["error"]

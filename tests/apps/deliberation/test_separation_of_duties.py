@@ -1,0 +1,139 @@
+"""Nobody judges what she reported done, and minutes need other signatures than their writer's."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from django.test import Client
+from django.utils import timezone
+
+from mulin.apps.deliberation import actions
+from mulin.apps.deliberation.models import Appraisal, Duty
+from mulin.apps.voice.actions import evaluations, unit_actions
+from mulin.apps.voice.actions.photos import Photo
+from mulin.apps.voice.models import Commitment, Evaluation, Matter
+from mulin.core.access.capabilities import ROLES
+from mulin.core.access.models import Login
+from mulin.core.gate import Grant, Viewer
+from mulin.core.meetings import actions as meetings
+from mulin.core.meetings.models import Attendance
+from mulin.core.people.models import Person
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Refusal
+from tests import world
+from tests.apps.deliberation.parking_story import Story
+from tests.browsers import signed_in
+
+pytestmark = pytest.mark.django_db
+
+
+SOLVED: dict[str, Any] = {"heard": True, "solved": True, "satisfied": 5}
+
+
+def staff(name: str) -> Viewer:
+    grants = tuple(Grant(verb, "BG/") for verb in ROLES["secretary"].verbs)
+    return Viewer(ref=f"login:{Login.objects.get(username=name).uuid}", grants=grants)
+
+
+def deliver(story: Story, by: Viewer) -> None:
+    owed = Commitment.objects.get(delivered_at=None, dropped_at=None).uuid
+    unit_actions.deliver_commitment(
+        number=story.matter, commitment=owed, text="划了", photos=[Photo(world.photo())], by=by, now=timezone.now()
+    )
+
+
+def appraisal(story: Story) -> dict[str, Any]:
+    how: dict[str, Any] = {"by": story.keeper, "now": timezone.now()}
+    how["number"] = meetings.create_meeting(kind="appraisal", title="评议", place=story.place, **how).thread.number
+    meetings.add_agenda_item(title="车位线", about=story.matter, purpose="evaluate", **how)
+    meetings.call_meeting(starts_at=how["now"], room="二楼", **how)
+    seat = meetings.sign_in_attendee(person=Person.objects.get(name="王桂芳"), **how).uuid
+    return {"number": how["number"], "now": how["now"], "item": 1, "seat": seat, **SOLVED}
+
+
+def test_who_wrote_done_does_not_enter_the_judgement(story: Story) -> None:
+    deliver(story, staff("gh-worker"))
+    with pytest.raises(Refusal, match="是您替单位记的"):
+        evaluations.record_evaluation(
+            voice=story.matter, how="phone", by=staff("gh-worker"), now=timezone.now(), **SOLVED
+        )
+    evaluations.record_evaluation(
+        voice=story.matter, how="phone", by=staff("gh-colleague"), now=timezone.now(), **SOLVED
+    )
+    assert Matter.objects.get().outcome == "solved"
+
+
+def test_who_wrote_accepted_does_not_enter_the_judgement(story: Story) -> None:
+    now, unit = timezone.now(), Viewer(ref="login:unit", groups=frozenset({str(story.unit.uuid)}))
+    deliver(story, unit)
+    evaluations.record_evaluation(
+        voice=story.matter, how="phone", by=staff("callback"), now=now, **(SOLVED | {"solved": False})
+    )
+    assert "已提级办理的事项" in signed_in("unit-gh-property", None, story.place).get("/unit/").content.decode()
+    unit_actions.accept_matter(number=story.matter, by=staff("gh-worker"), now=now)
+    unit_actions.make_commitment(
+        number=story.matter, what="重划", due=to_local_date(now), by=staff("gh-colleague"), now=now
+    )
+    deliver(story, staff("gh-colleague"))
+    with pytest.raises(Refusal, match="是您替单位记的"):
+        evaluations.record_evaluation(voice=story.matter, how="phone", by=staff("gh-worker"), now=now, **SOLVED)
+
+
+def test_nor_at_a_meeting(story: Story) -> None:
+    deliver(story, staff("gh-worker"))
+    said = appraisal(story) | {"duty": Duty.objects.get(number=story.matter).uuid}
+    with pytest.raises(Refusal, match="是您替单位记的"):
+        actions.record_appraisal(by=staff("gh-worker"), **said)
+    assert not Appraisal.objects.exists()
+    actions.record_appraisal(by=staff("gh-colleague"), **said)
+    assert Evaluation.objects.get().how == "meeting"
+
+
+def test_nor_as_a_neighbour_with_her_card_slip_or_seat(story: Story) -> None:
+    wang = Person.objects.get(name="王桂芳")
+    Login.objects.filter(username="yx-worker").update(person=wang)
+    deliver(story, staff("yx-worker"))
+    card, slip = Viewer(ref="login:card", person=str(wang.uuid)), Viewer(slips=frozenset({story.matter}))
+    for how, by in (("card", card), ("slip", slip), ("phone", staff("callback"))):
+        with pytest.raises(Refusal, match="不参加评议"):
+            evaluations.record_evaluation(voice=story.matter, how=how, by=by, now=timezone.now(), **SOLVED)
+    with pytest.raises(Refusal, match="不参加评议"):
+        actions.record_appraisal(
+            by=staff("gh-colleague"), duty=Duty.objects.get(number=story.matter).uuid, **appraisal(story)
+        )
+
+
+def test_who_reported_a_duty_done_does_not_enter_its_appraisal(story: Story) -> None:
+    duty = Duty.objects.get(number="").uuid
+    actions.record_duty_done(number=story.resolution, duty=duty, text="数了", by=story.keeper, now=timezone.now())
+    with pytest.raises(Refusal, match="不能替人记评议"):
+        actions.record_appraisal(by=story.keeper, duty=duty, **appraisal(story))
+
+
+def test_nor_from_a_seat_taken_by_name_or_for_the_unit(story: Story) -> None:
+    Login.objects.filter(username="gh-worker").update(display_name="白小雨")
+    deliver(story, staff("gh-worker"))
+    judgement, duty = appraisal(story), Duty.objects.filter(number=story.matter).earliest("pk")
+    how = {"number": judgement["number"], "by": story.keeper, "now": judgement["now"]}
+    for seat in (
+        meetings.sign_in_attendee(name="白小雨", **how),
+        meetings.sign_in_attendee(name="老范", unit=duty.owner, **how),
+    ):
+        with pytest.raises(Refusal, match="不参加评议"):
+            actions.record_appraisal(by=story.keeper, duty=duty.uuid, **judgement | {"seat": seat.uuid})
+
+
+def test_minutes_are_confirmed_only_by_those_who_signed(story: Story) -> None:
+    Login.objects.filter(username="gh-worker").update(display_name="沈主任")
+    how: dict[str, Any] = {"number": story.council, "by": staff("gh-worker"), "now": timezone.now()}
+    meetings.post_minutes(text="纪要", **how)
+    with pytest.raises(Refusal, match="还没有人签字"):
+        meetings.confirm_minutes(version=1, refused=story.seats[:1], **how)
+    with pytest.raises(Refusal, match="写纪要的人自己"):
+        meetings.confirm_minutes(version=1, signed=[Attendance.objects.get(name="沈主任").uuid], **how)
+    meetings.confirm_minutes(version=1, signed=story.seats[1:4], refused=story.seats[:1], **how)
+    for page in ("minutes", "paper/minutes"):
+        assert (
+            "到会 11 位，3 位签了字，1 位不肯签" in Client().get(f"/meetings/{story.council}/{page}/").content.decode()
+        )

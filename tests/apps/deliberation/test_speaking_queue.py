@@ -1,0 +1,110 @@
+from dataclasses import replace
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from mulin.apps.deliberation.rules.speaking_queue import order_speaking_queue
+from mulin.core.refusals import Refusal
+from tests.apps.deliberation.room_states import COUNCIL, Rules, seat
+
+
+def turns(rules: Rules) -> list[str]:
+    return [rules.room.speeches[name].seat for name in order_speaking_queue(rules.room, 1, COUNCIL)]
+
+
+def test_for_and_against_take_turns() -> None:
+    rules = Rules()
+    for n, side in ((1, "for"), (2, "for"), (3, "against"), (4, "against")):
+        rules.ask(n, side, at=n)
+    assert turns(rules) == [seat(1), seat(3), seat(2), seat(4)]
+
+
+def test_who_has_not_spoken_goes_first() -> None:
+    rules = Rules()
+    rules.speak(1, "for", at=1)
+    rules.ask(1, "against", at=2)
+    rules.ask(2, "for", at=3)
+    assert turns(rules) == [seat(2), seat(1)]
+
+
+def test_a_question_does_not_break_the_turns() -> None:
+    rules = Rules()
+    rules.speak(1, "for", at=1)
+    rules.speak(2, "ask", at=2)
+    rules.ask(3, "for", at=3)
+    rules.ask(4, "against", at=4)
+    assert turns(rules) == [seat(4), seat(3)]
+
+
+def test_twice_is_enough_but_a_new_motion_begins_anew() -> None:
+    rules = Rules()
+    rules.speak(1, "for", at=1)
+    rules.speak(1, "for", at=2)
+    with pytest.raises(Refusal, match="2 次"):
+        rules.ask(1, "for", at=3)
+    with pytest.raises(Refusal, match="2 次"):
+        rules.speak(1, "for", at=3)
+    rules.move(2, "装道闸", at=4)
+    rules.ask(1, "for", at=5)
+    assert turns(rules) == [seat(1)]
+
+
+def test_one_hand_is_raised_once() -> None:
+    rules = Rules()
+    rules.ask(1, "for", at=1)
+    with pytest.raises(Refusal, match="已经在排队"):
+        rules.ask(1, "against", at=2)
+
+
+def test_only_who_is_there_speaks_and_a_neutral_chair_does_not() -> None:
+    rules = Rules()
+    rules.leaves(1, at=5)
+    with pytest.raises(Refusal, match="不在会场"):
+        rules.ask(1, "for", at=5)
+    rules.ask(1, "for", at=4)  # written down later, but she was there then
+    with pytest.raises(Refusal, match="签到"):
+        rules.ask(99, "for", at=1)
+
+    rules.meeting = replace(rules.meeting, chair=seat(2), procedure=replace(COUNCIL, neutral_chair=True))
+    with pytest.raises(Refusal, match="主持人"):
+        rules.ask(2, "for", at=1)
+
+
+def test_the_floor_goes_to_who_was_asked() -> None:
+    rules = Rules()
+    first = rules.ask(1, "for", at=1)
+    with pytest.raises(Refusal, match="不是这位"):
+        rules.speak(2, "for", at=2, speech=first)
+    rules.speak(1, "against", at=2, speech=first, seconds=118)
+    spoken = rules.room.speeches[first]
+    assert (spoken.state, spoken.side, spoken.seconds) == ("spoken", "against", 118)
+    with pytest.raises(Refusal, match="已经说过"):
+        rules.speak(1, "for", at=3, speech=first)
+    second = rules.ask(2, "for", at=4)
+    rules.say("speech_waived", 5, speech=second)
+    assert turns(rules) == []
+
+
+def test_the_same_act_is_said_once() -> None:
+    rules = Rules()
+    rules.say("speech_asked", 1, act="one", item=1, seat=seat(1), side="for")
+    with pytest.raises(Refusal, match="已经记过"):
+        rules.say("speech_asked", 1, act="one", item=2, seat=seat(1), side="for")
+
+
+@given(st.lists(st.tuples(st.integers(1, 6), st.sampled_from(["for", "against", "ask"])), max_size=12))
+def test_everybody_who_asked_gets_one_turn_and_nobody_twice_before_another(asks: list[tuple[int, str]]) -> None:
+    rules = Rules()
+    for minute, (n, side) in enumerate(asks, 1):
+        try:
+            rules.ask(n, side, at=minute)
+        except Refusal:
+            continue
+    wanted = [rules.room.speeches[name].seat for name in rules.room.list_floor_requests(1)]
+    assert sorted(turns(rules)) == sorted(wanted)
+    got = order_speaking_queue(rules.room, 1, COUNCIL)
+    for minute, name in enumerate(got, 100):  # following the list one by one, each is always the first of what is left
+        assert order_speaking_queue(rules.room, 1, COUNCIL)[0] == name
+        speech = rules.room.speeches[name]
+        rules.say("spoken", minute, item=1, seat=speech.seat, side=speech.side, seconds=1, speech=name, gist=None)

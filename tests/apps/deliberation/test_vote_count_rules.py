@@ -1,0 +1,135 @@
+"""The people that a vote stands on, and the numbers that slips and speeches may have."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import timedelta
+
+import pytest
+
+from mulin.apps.deliberation.rules import option_ballots, vote_counts
+from mulin.apps.deliberation.rules.state import Motion, Vote
+from mulin.core.meetings.rules import ChannelCount
+from mulin.core.refusals import Refusal
+from tests.apps.deliberation.room_states import COUNCIL, OPENED, Rules, hand
+
+
+def with_one_aside(**more):
+    """Eight of nine are there, and one of them stands aside on item 1."""
+    rules = Rules(8, 9, **more)
+    rules.seats(8, conflicts=frozenset({1}))
+    return rules
+
+
+@pytest.mark.parametrize(
+    ("base", "item", "yes", "expected"),
+    [
+        ("present", 1, 4, (1, True, 4, 7)),
+        ("present", 1, 3, (1, False, 4, 7)),
+        ("present", 2, 4, (0, False, 5, 8)),
+        ("entitled", 1, 5, (1, True, 5, 9)),
+        ("entitled", 1, 4, (1, False, 5, 9)),
+    ],
+)
+def test_the_majority_is_of_those_who_do_not_stand_aside_or_of_all_entitled(base, item, yes, expected):
+    meeting = with_one_aside(procedure=replace(COUNCIL, base=base)).meeting
+    made = vote_counts.compute_vote(meeting, item, OPENED, (hand(yes),))
+    conflicted, *verdict = expected
+    assert made == Vote(OPENED, (hand(yes),), 9, 8, conflicted, "council@2000-01-01", *verdict)
+    assert f"的 {verdict[2]} 人：赞成 {yes}，" in vote_counts.describe_verdict(meeting, made)
+
+
+def test_two_thirds_are_counted_without_those_who_stand_aside():
+    rules = with_one_aside()
+    rules.leaves(1, 5)
+    rules.leaves(2, 10)
+    assert vote_counts.compute_vote(rules.meeting, 1, OPENED + timedelta(minutes=9), (hand(6),)).counted == 6
+    with pytest.raises(Refusal, match="19:10 起不足法定人数：应到 9，在场 6，其中回避 1，至少要 6"):
+        vote_counts.compute_vote(rules.meeting, 1, OPENED + timedelta(minutes=10), (hand(5),))
+
+
+def test_sheets_given_out_and_hands_together_are_no_more_than_those_with_a_vote():
+    meeting, paper = with_one_aside().meeting, ChannelCount("paper", 1, 1, 0, issued=4)
+    made = vote_counts.compute_vote(meeting, 1, OPENED, (hand(3), paper))
+    assert (made.passed, vote_counts.count_non_voters(made)) == (True, 2)
+    with pytest.raises(Refusal, match="一共 8 人，多于有表决权的 7 人"):
+        vote_counts.compute_vote(meeting, 1, OPENED, (hand(4), paper))
+
+
+def test_the_account_of_a_motion_gives_the_silent_and_every_replaced_count():
+    meeting = with_one_aside().meeting
+    first, second, last = (
+        vote_counts.compute_vote(meeting, 1, OPENED, (one,)) for one in (hand(1, 2, 3), hand(2, 5), hand(4, 2))
+    )
+    motion = Motion(1, "装道闸", "", OPENED, vote=last, earlier=((first, ""), (second, "抄错了。")))
+    assert vote_counts.describe_motion_result(meeting, motion) == (
+        "在场有表决权的 7 人：赞成 4，反对 2，弃权 0；至少要 4 票赞成，通过。 另有 1 位在场，没有表决。 "
+        "前一次点票（赞成 1，反对 2，弃权 3）因在场人数不对，不算。 原来记成赞成 2，反对 5，弃权 0，已更正：抄错了。"
+    )
+
+
+def test_a_vote_is_questioned_when_a_late_note_turns_its_result():
+    rules = Rules(8, 9)
+    close, clear = (
+        Motion(1, "", "", OPENED, vote=vote_counts.compute_vote(rules.meeting, 1, OPENED, (hand(yes),)))
+        for yes in (4, 5)
+    )
+    rules.leaves(8, 0)
+    assert [bool(vote_counts.find_vote_invalidity(rules.meeting, motion)) for motion in (close, clear)] == [True, False]
+
+
+def test_a_count_keeps_its_areas_in_its_entry():
+    counts = (ChannelCount("paper", 5, 4, 3, 2, 15, area=600_00, area_yes=300_01), hand(1))
+    assert vote_counts.parse_counts(map(vote_counts.serialize_count, counts)) == counts
+
+
+def listed(most=2):
+    rules = with_one_aside()
+    rules.say(
+        "options_listed",
+        5,
+        item=1,
+        money=100_00,
+        options=[["灯", 60_00], ["椅", 40_00], ["树", 50_00]],
+        most=most,
+        anew=False,
+    )
+    return rules
+
+
+def slips(rules, *ticks, at=5):
+    rules.say("slips_typed", at, item=1, slips=list(ticks))
+    return rules.room.tickings[1]
+
+
+def test_a_slip_ticks_listed_options_up_to_the_most():
+    assert slips(listed(), [1, 3]).slips == ((1, 3),)
+    assert [slips(listed(most), [1, 2, 3]).returned for most in (0, 3)] == [1, 1]
+    for ticks, words in (([0], "没有的号码"), ([4], "没有的号码"), ([1, 1], "写了两次"), ([1, 2, 3], "超过了 2 项")):
+        with pytest.raises(Refusal, match=words):
+            slips(listed(), ticks)
+    for most in (-1, 4):
+        with pytest.raises(Refusal, match="不能比选项还多"):
+            listed(most)
+
+
+def test_no_more_slips_come_back_than_could_vote_when_the_list_was_made():
+    rules = listed()
+    rules.leaves(1, 6)
+    assert slips(rules, *[[1]] * 6, "void", at=7).returned == 7
+    with pytest.raises(Refusal, match="8 张单子，多于能投票的 7 位"):
+        slips(rules, [2], at=7)
+    with pytest.raises(Refusal, match="后来重新列过"):
+        slips(listed(), [1], at=4.9)
+
+
+def test_a_corrected_slip_keeps_its_number_and_a_struck_one_is_not_counted():
+    rules = listed()
+    slips(rules, [1], [2], [3])
+    for number in (0, 4):
+        with pytest.raises(Refusal, match=f"没有第 {number} 张"):
+            rules.say("slip_corrected", 6, item=1, slip=number, ticks=[1])
+    for number, ticks in ((1, [2, 3]), (3, "struck")):
+        rules.say("slip_corrected", 6, item=1, slip=number, ticks=ticks)
+    held = option_ballots.get_option_poll(rules.room, 1)
+    assert (held.slips, held.returned) == (((2, 3), (2,), "struck"), 2)

@@ -1,0 +1,309 @@
+"""From printed ballots to offices, and what goes wrong on the way."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+from datetime import date, timedelta
+
+import pytest
+from django.http import Http404
+from django.test import Client
+from django.utils import timezone
+
+from mulin.apps.election.actions import ballot_boxes, candidates, counting, results, scheduling
+from mulin.apps.election.models import Candidate, Pledge, Sheet
+from mulin.apps.election.queries import count, schedule
+from mulin.apps.election.queries.election_file import WRITE_IN_PREFIX, ElectionFile
+from mulin.apps.election.rules import ballots, result_text
+from mulin.apps.voice.models import Matter
+from mulin.core.gate import SYSTEM
+from mulin.core.groups.actions import appoint_to_office, create_group
+from mulin.core.groups.queries import list_office_holders
+from mulin.core.meetings.actions.procedures import create_procedure_version
+from mulin.core.people.actions import add_person
+from mulin.core.publications import news
+from mulin.core.records import checks, tasks
+from mulin.core.records.models import Entry
+from mulin.core.refusals import Refusal
+from mulin.engines.tally import Reading
+from tests.apps.election.election_setup import CREW, FOUR_WIN, Poll
+
+
+def on_ballot(poll):
+    file = poll.file
+    return [file.name(key) for _post, key in ballots.build_next_ballot(file.state).lines]
+
+
+def said(poll):
+    return {row.name: row.said for post in count.list_vote_reports(poll.file)[-1].posts for row in post.rows}
+
+
+def local(world, code="representatives", **figures):
+    when = {"starts_on": timezone.localdate(), "now": timezone.now()}
+    create_procedure_version(code=code, figures=figures, source="省选举办法", by=world.clerk, **when)
+
+
+def test_an_evening_from_ballots_to_offices_and_matters(hall, world):
+    old = appoint_to_office(
+        group=world.committee, title="主任", holder_name="老主任", starts_on=date(2021, 1, 1), by=SYSTEM, now=hall.now
+    )
+    due = hall.today + timedelta(days=400)
+    hall.seven()
+    for order in (1, 2):
+        candidates.update_candidate_profile(
+            order=order, woman=False, pledges=[("装扶手", due), ("常走动", None)], **hall.how
+        )
+    hall.vote(FOUR_WIN)
+    assert hall.elected == ["丁一", "冯三", "刘四", "李五"]
+    assert said(hall)["陈六"] == "没当选：还差 1 票"
+    assert on_ballot(hall) == ["陈六", "黄七"]
+    with pytest.raises(Refusal, match="先再选一次"):
+        hall.conclude(vacant=True)
+    hall.vote(["o-"] * 14 + ["-o"] * 13 + ["xx"] * 14).conclude()  # a third is enough now
+
+    held = [(one.title, one.holder_name, one.ends_on) for one in list_office_holders(world.committee, hall.today)]
+    until = results.compute_last_day_in_office(hall.today, 5)
+    assert held == [("主任", "丁一", until), *(("委员", name, until) for name in ("冯三", "刘四", "李五", "陈六"))]
+    old.refresh_from_db()
+    assert old.ends_on == hall.today - timedelta(days=1)
+    matter = Matter.objects.get()  # not the loser's promise, nor one without a day
+    assert (matter.title, matter.holder, matter.commitments.get().due_on) == ("装扶手", world.committee, due)
+    assert Pledge.objects.exclude(number="").get().number == matter.thread.number
+    assert [
+        task.due for task in tasks.list_open_tasks(world.clerk, now=hall.now) if task.kind.name == "election.next"
+    ] == [hall.today + timedelta(days=10)]
+    results.record_handover(on=hall.today, **hall.how)
+    assert hall.file.row.due_on is None
+    (piece,) = (
+        one
+        for one in news.collect_stories(news.NewsPeriod("BG/", hall.now - timedelta(days=1), hall.now))
+        if one.key.startswith("election")
+    )
+    assert "主任丁一（30票）" in "".join(piece.text)
+    assert list(checks.run_integrity_checks()) == []
+    assert not any(
+        name in payload
+        for payload in hall.row.thread.entries.values_list("payload", flat=True)
+        for name in ("丁一", "小录")
+    )
+
+
+def test_more_returned_than_issued_is_void_and_a_new_vote_is_offered(hall):
+    hall.seven().print().open(41, 42)
+    assert hall.state.phase == "voting"  # a slip of the finger can still be put right
+    ballot_boxes.begin_ballot_count(mixed=False, **hall.how)
+    assert (
+        result_text.describe_void_vote(hall.state, hall.state.votes[0])
+        == "收回 42 张，比发出的 41 张多，这次投票无效。"
+    )
+    assert schedule.build_election_plan(hall.file).step == "ballots"
+    assert hall.vote(FOUR_WIN).state.votes[1].result.needed == 21
+
+
+def test_ballots_have_to_add_up_and_nobody_gets_one_without_signing_in(hall):
+    hall.seven().print()
+    with pytest.raises(Refusal, match="= 44 张，印的是 45 张"):
+        ballot_boxes.record_box_opened(issued=41, spoiled=1, left=2, returned=41, **hall.how)
+    hall.open(42)
+    with pytest.raises(Refusal, match="能领票的只有 41 位"):
+        ballot_boxes.begin_ballot_count(mixed=False, **hall.how)
+
+
+def test_an_open_difference_or_a_missing_ballot_blocks_the_result(hall):
+    hall.seven().print().open(41).table().type("first", FOUR_WIN[:40]).type("second", [*FOUR_WIN[:16], "-o-----"])
+    judge = {"seat": hall.seats["scrutineer"], "now": hall.now}
+    file = hall.file
+    (sheet,) = count.list_disputed_ballots()
+    assert (sheet.number, count.list_reading_differences(file, file.state.running, sheet)[0]) == (
+        17,
+        ("主任 丁一", "赞成", "没画"),
+    )
+    with pytest.raises(Refusal, match="请找监票人"):
+        hall.type("second", FOUR_WIN[16:17], 17)
+    with pytest.raises(Refusal, match="第 17 张两人录得不一样"):
+        counting.close_counting_table(**judge)
+    with pytest.raises(Http404):
+        counting.rule_on_ballot(seat=hall.seats["first"], number=17, reading=Reading(FOUR_WIN[16]), now=hall.now)
+    counting.rule_on_ballot(number=17, reading=Reading(FOUR_WIN[16]), **judge)
+    with pytest.raises(Refusal, match="第 18 张只有一个人录了"):
+        counting.close_counting_table(**judge)
+    with pytest.raises(Refusal, match="第 1 桌还没有计完"):
+        results.announce_vote_result(**hall.how)
+    hall.type("second", FOUR_WIN[17:40], 18)
+    counting.close_counting_table(**judge)
+    with pytest.raises(Refusal, match="计了 40 张，收回的是 41 张"):
+        results.announce_vote_result(**hall.how)
+    with pytest.raises(Refusal, match="不能公布结果"):
+        hall.hang("result")
+    counting.reopen_counting_table(**judge)
+    hall.type("first", ["void"], 41).type("second", ["void"], 41)
+    counting.close_counting_table(**judge)
+    results.announce_vote_result(**hall.how)
+    assert len(hall.elected) == 4
+
+
+def test_a_device_that_sends_again_counts_nothing_twice(hall):
+    hall.seven().print().open(41).table().type("first", FOUR_WIN[:30]).type("second", FOUR_WIN[:30])
+    hall.type("first", FOUR_WIN[25:31], 26)
+    assert (Sheet.objects.count(), counting.get_last_typed_ballot_number(hall.seats["first"])) == (31, 31)
+    with pytest.raises(Refusal, match="第 32 张还没有录"):
+        hall.type("first", ["void"], 33)
+    counting.delete_last_typed_ballot(seat=hall.seats["scrutineer"], number=31, now=hall.now)
+    assert counting.get_last_typed_ballot_number(hall.seats["first"]) == 30
+
+
+def test_after_a_tie_only_the_tied_stand_again(hall):
+    hall.seven().nominate("魏八").vote(["o-oooo--"] * 10 + ["o-ooo-o-"] * 10 + ["o-o--oo-"] * 11 + ["o--oo--o"] * 10)
+    assert [name for name, why in said(hall).items() if why == "票数相同，要再选"] == ["陈六", "黄七"]
+    assert on_ballot(hall) == ["陈六", "黄七"]
+
+
+def test_who_withdraws_after_printing_is_struck_until_too_few_are_left(hall):
+    hall.seven().print()
+    candidates.withdraw_candidate(order=4, reason="本人退出", **hall.how)
+    assert hall.state.running.ballot.struck == {"4"}
+    candidates.withdraw_candidate(order=5, reason="本人退出", **hall.how)
+    assert (hall.state.votes[0].phase, schedule.build_election_plan(hall.file).step) == ("void", "candidates")
+    hall.nominate("魏八").print().open(41)
+    candidates.withdraw_candidate(
+        order=3, reason="本人退出", **hall.how
+    )  # once the box is open, nobody undoes the vote
+    hall.count(["o-oooo"] * 41)
+    results.announce_vote_result(**hall.how)
+    assert (hall.elected, said(hall)["冯三"]) == (["丁一", "陈六", "黄七", "魏八"], "已退出")
+
+
+def test_nobody_sits_twice_or_lives_with_a_candidate(hall, world):
+    son = add_person(name="王小军", place=world.door, birth_year=1975, by=SYSTEM, now=hall.now)
+    hall.seven().nominate(world.wang).print()
+    for crew, why in (
+        ((CREW[0], world.li, world.li, CREW[3]), "已经是第 1 桌的计票人甲"),
+        ((CREW[0], world.li, "李志强", CREW[3]), "只能坐一个位子"),
+        ((*CREW[:3], son), "和候选人王桂芳住一个门里"),
+        ((*CREW[:3], "王小军"), "住一个门里"),
+        (("丁一", *CREW[1:]), "丁一 是候选人"),
+    ):
+        with pytest.raises(Refusal, match=why):
+            hall.table(crew)
+    hall.open(41).table()
+    counting.replace_table_member(seat=hall.seats["first"].uuid, who=world.li, declared=True, **hall.how)
+    with pytest.raises(Http404):
+        hall.type("first", ["void"])
+    with pytest.raises(Refusal, match="只能坐一个位子"):
+        counting.replace_table_member(seat=hall.seats["second"].uuid, who=CREW[1], declared=True, **hall.how)
+
+
+def test_whoever_stands_or_lives_with_a_candidate_runs_nothing(hall, world):
+    hall.nominate(world.wang)
+    add_person(name="王小军", place=world.door, by=SYSTEM, now=hall.now)
+    for viewer in (replace(world.clerk, name="王桂芳"), replace(world.clerk, name="王小军"), world.worker):
+        with pytest.raises(Http404):
+            scheduling.post_election_notices(kind="day", on=hall.today, where="墙上", **hall.how | {"by": viewer})
+    with pytest.raises(Refusal, match="请街道办来登记"):
+        hall.nominate(world.clerk.name)
+
+
+def test_two_of_one_name_are_told_apart_and_a_name_written_in_can_win(hall):
+    hall.seven()
+    with pytest.raises(Refusal, match="请写上区别"):
+        hall.nominate("李五")
+    hall.nominate("李五", note="东院")
+    with pytest.raises(Refusal, match="两位都叫李五"):
+        hall.print()
+    candidates.update_candidate_profile(order=5, woman=False, note="西院", **hall.how)
+    hall.vote([Reading("--oo----", (("head", "赵𠮷"), ("member", "李五"), ("member", "陈六")))] * 41)
+    assert hall.elected == ["赵𠮷", "冯三", "刘四", "陈六"]
+    assert said(hall)["李五（分不清是哪一位）"] == "不能当选"
+    assert list(checks.run_integrity_checks()) == []
+
+
+def test_a_nomination_that_was_put_right_before_printing_is_no_namesake(hall):
+    candidates.withdraw_candidate(order=1, reason="职务填错了", **hall.nominate("冯三", "head").how)
+    hall.seven().vote([Reading("---oooo", (("head", "冯三"),))] * 41)
+    assert hall.elected[0] == "冯三"
+
+
+def test_small_tables_are_published_together(hall):
+    hall.seven().print().open(41)
+    for n, papers in enumerate((FOUR_WIN[:25], FOUR_WIN[25:38], FOUR_WIN[38:])):
+        hall.count(papers, [f"{name}{n}" for name in CREW])
+    results.announce_vote_result(**hall.how)
+    assert [(pile.tables, pile.sums.papers) for pile in hall.state.votes[0].piles] == [((1,), 25), ((2, 3), 16)]
+
+
+def test_relatives_and_the_womans_seat(hall):
+    hall.seven()
+    candidates.update_candidate_profile(order=4, woman=False, kin=[1], **hall.how)
+    hall.nominate("魏八").nominate("魏九").vote(["o--ooo-o-"] * 21 + ["o---oo-oo"] * 20)
+    assert said(hall)["刘四"] == "没当选：近亲属丁一排在前面"
+    assert on_ballot(hall) == ["冯三", "黄七"]
+
+
+@pytest.mark.parametrize(
+    ("figures", "paper", "votes"),
+    [
+        ({"proxy_days": 2}, "o-ooooo-", [41, 0, 0, 0]),
+        ({"void": "whole"}, "o-ooooo-", [0, 0, 0, 0]),
+        ({"proxy_days": 2}, "-ooo----", [0, 41, 0, 41]),
+        ({"two_posts": "void"}, "-ooo----", [0, 0, 0, 41]),
+    ],
+)
+def test_a_province_says_what_is_void(world, figures, paper, votes):
+    local(world, **figures)
+    poll = Poll(world.committee).representatives()
+    poll.nominate("丁一", "head").nominate("王二", "head member")
+    for name in ("冯三", "刘四", "李五", "陈六", "黄七"):
+        poll.nominate(name)
+    local(world, margin="each")  # a later version does not reach an election that has begun
+    poll.vote([paper] * 41)
+    assert [line.yes for line in poll.state.votes[0].sums.lines[:4]] == votes
+    assert poll.state.rules.margin == "total"
+
+
+def test_a_branch_is_recommended_then_confirmed_then_elected_by_half_of_those_due(world):
+    branch = create_group(
+        key="GH:branch", kind="branch", name="桂花党支部", place=world.gh, by=SYSTEM, now=world.wang.added_at
+    )
+    poll = Poll(branch, "party", members=2).register(20, "member", hung=None)
+    for name, post in (("丁一", "head"), ("王二", "head"), ("冯三", "member"), ("刘四", "member"), ("李五", "member")):
+        poll.nominate(name, post, proposer="self", checker="")
+    with pytest.raises(Refusal, match="先由党员和居民推荐"):
+        candidates.confirm_candidate_eligible(order=1, checker="街道党工委", **poll.how)
+    assert poll.vote(["o-oo-"] * 30).elected == []  # residents recommend too
+    shown = Client().get(f"/elections/{poll.how['number']}/").content.decode()
+    assert "发出 30 张" in shown
+    assert "有选举权的 30 位" not in shown
+    with pytest.raises(Refusal, match="推荐的人还不是正式候选人"):
+        poll.vote(["o-oo"] * 20)
+    for order in (1, 2, 3, 4):
+        candidates.confirm_candidate_eligible(order=order, checker="街道党工委", **poll.how)
+    assert poll.vote(["o-oo"] * 10 + ["-oo-"] * 5 + ["o---"]).elected == ["丁一", "冯三"]  # 10 of 16 is not half of 20
+
+
+def test_verify_finds_one_changed_figure(hall):
+    hall.seven().vote(FOUR_WIN)
+    for rows, change, found in (
+        (Sheet.objects.filter(number=3), {"agreed": "-oooo--"}, "第 1 桌录的票被改动过"),
+        (Candidate.objects.filter(order=1), {"name": "丁二"}, "候选人、承诺或者当选的人和台账不一致"),
+    ):
+        before = rows.values(*change).get()
+        rows.update(**change)
+        assert [found in one.what for one in checks.run_integrity_checks()] == [True]
+        rows.update(**before)
+    published = json.loads(Entry.objects.get(verb="result_announced").payload)
+    assert published["piles"][0]["lines"][0] == ["head", "1", 30, 0, 10, 1, False]
+
+
+def test_a_result_that_took_such_a_nomination_for_a_namesake_still_verifies(hall, monkeypatch):
+    """Earlier releases counted her name, written in, for neither."""
+    candidates.withdraw_candidate(order=1, reason="职务填错了", **hall.nominate("冯三", "head").how)
+    with monkeypatch.context() as earlier:
+        earlier.setattr(ElectionFile, "key_of", lambda file, _vote: lambda name: _key_written_in(file, name))
+        hall.seven().vote([Reading("---oooo", (("head", "冯三"),))] * 41)
+    assert hall.elected[0] != "冯三"
+    assert list(checks.run_integrity_checks()) == []
+
+
+def _key_written_in(file, name):
+    return next((key for key, one in file.candidates.items() if one.proposer == "ballot"), WRITE_IN_PREFIX + name)

@@ -1,0 +1,211 @@
+"""What the pages tell whoever runs an election, who hears of each step, and who must leave the meeting to others."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import timedelta
+
+import pytest
+from django.urls import reverse
+
+from mulin.apps.election.actions import ballot_boxes, candidates, results, scheduling, voters
+from mulin.apps.election.queries import schedule, voter_register
+from mulin.core.access import task_assignment
+from mulin.core.access.actions.tasks import claim_or_release_tasks
+from mulin.core.gate import SYSTEM
+from mulin.core.groups.actions import appoint_to_office
+from mulin.core.groups.models import Group
+from mulin.core.groups.office_holders import list_serving_members
+from mulin.core.i18n.language import format_short_date
+from mulin.core.meetings import actions as meetings
+from mulin.core.notifications.models import Notification
+from mulin.core.people.actions import add_person
+from mulin.core.records import checks
+from mulin.core.records import tasks as records_tasks
+from mulin.core.refusals import Refusal
+from mulin.engines.tally import Reading
+from tests.apps.election.election_setup import CREW, FOUR_WIN, SEVEN, Poll
+from tests.browsers import signed_in
+from tests.queries import no_query_per_row
+
+
+def heard(person):
+    return [one.text.partition("：")[2] for one in Notification.objects.filter(person=person).order_by("pk")]
+
+
+def test_a_candidate_and_her_household_cannot_keep_the_meeting_that_elects(world):
+    poll = Poll(world.committee).representatives(3, 0).nominate(world.wang)
+    add_person(name="王小军", place=world.door, by=SYSTEM, now=poll.now)
+    how = {"number": poll.row.meeting.thread.number, "now": poll.now}
+    line = poll.row.meeting.roll.last()
+    for name in ("王桂芳", "王小军"):
+        hers = how | {"by": replace(world.clerk, name=name)}
+        with pytest.raises(Refusal, match="别的同事来办"):
+            meetings.add_to_roll(lines=[meetings.NewRollLine("representative", name="自己人")], **hers)
+        with pytest.raises(Refusal, match="别的同事来办"):
+            meetings.sign_in_attendee(listed=line.uuid, **hers)
+    meetings.sign_in_attendee(listed=line.uuid, by=world.clerk, **how)
+    assert poll.file.headcount == (3, 1)
+
+
+def test_a_candidate_gets_no_task_of_the_electing_meeting_and_keeps_none_from_her_colleagues(world):
+    poll, clerk = Poll(world.committee), world.clerk
+    colleague, hold = replace(world.worker, grants=clerk.grants), "meetings.hold"
+    electing = poll.row.meeting.thread.number
+    other = Poll(Group.objects.get(key="YX:committee")).row.meeting.thread.number
+
+    def keys(viewer, only=""):
+        return {task.key for task in records_tasks.list_open_tasks(viewer, now=poll.now, only=only)} & {
+            poll.number,
+            electing,
+            other,
+        }
+
+    for kind, key in ((hold, electing), (hold, other), ("election.next", poll.number)):
+        claim_or_release_tasks(tokens=[f"{kind} {key}"], taking=True, by=clerk, now=poll.now)
+    poll.nominate("丁一").nominate(clerk.name)
+    assert keys(clerk) == keys(clerk, hold) == {other}
+    assert keys(colleague) == {poll.number, electing, other}
+    tasks = records_tasks.list_open_tasks(colleague, now=poll.now)
+    whose = task_assignment.find_task_assignees(tasks, colleague, poll.today)
+    assert [task.key for task in tasks if whose[task_assignment.compute_task_hash(task)].taken] == [other]
+    candidates.withdraw_candidate(order=2, reason="本人退出", **poll.how)
+    assert keys(clerk) == keys(colleague)
+
+
+def test_the_room_and_the_election_lead_to_each_other(hall, world):
+    office, meeting = signed_in("office-1", "office", world.street), hall.row.meeting.thread.number
+    day = office.get(reverse("election:day", args=[hall.seven().print().number])).text
+    assert "还没有宣布开会" in day
+    back = f'href="{reverse("election:election", args=[hall.number])}"'
+    assert all(back in office.get(reverse(f"deliberation:{name}", args=[meeting])).text for name in ("room", "meeting"))
+    with no_query_per_row():
+        office.get(reverse("deliberation:room", args=[meeting]))
+
+
+def test_notices_that_hold_nothing_up_are_named_when_they_are_due(world):
+    poll = Poll(world.committee, "residents", days=4)
+    assert schedule.list_overdue_notices(poll.state, poll.today) == ["选举日公告", "候选人公告"]
+    poll.hang("day").hang("candidates")
+    assert schedule.list_overdue_notices(poll.state, poll.today) == []
+    poll.nominate("丁一")
+    office, keep = signed_in("office-1", "office", world.street), reverse("election:keep", args=[poll.number])
+    assert "待张贴：候选人公告。" in office.get(keep).text
+    page = office.get(keep, {"do": "notice"}).text
+    assert f"选民名单（最迟 {format_short_date(poll.state.day - timedelta(days=20))}）" in page
+
+
+def test_each_box_says_how_many_sign_there_and_when_more_were_issued(town, world):
+    ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
+    ballot_boxes.add_ballot_box(name="上门", mobile=True, **town.how)
+    voters.assign_mobile_box(voter=town.lines[0], box=2, **town.how)
+    for giver in town.lines[1:3]:
+        voters.record_proxy(voter=giver, holder=town.lines[0], on=town.today - timedelta(days=2), **town.how)
+    sizes = voter_register.StationAssigner(town.file).count_ballots_by_box(town.row.voters.all())
+    assert {box.name: n for box, n in sizes.items()} == {"礼堂": 9, "上门": 3}
+    town.hang("proxies").seven().print(15)
+    ballot_boxes.record_box_custody(box=2, seal="2", keepers="甲一、乙二、丙三", **town.how)
+    office, day = signed_in("office-1", "office", world.street), reverse("election:day", args=[town.number])
+    for issued in (3, 4):
+        town.open(issued, box=2, seal="2")
+        assert ("发出的比领票的人多" in office.get(day).text) == (issued == 4)
+    with no_query_per_row():
+        office.get(day)
+
+
+def test_voters_hear_of_proxies_and_of_the_mobile_box(town):
+    giver, holder, housebound = town.people[:3]
+    voters.record_proxy(voter=town.lines[0], holder=town.lines[1], on=town.today - timedelta(days=2), **town.how)
+    voters.revoke_proxy(voter=town.lines[0], **town.how)
+    ballot_boxes.add_ballot_box(name="上门", mobile=True, **town.how)
+    voters.assign_mobile_box(voter=town.lines[2], box=1, **town.how)
+    ballot_boxes.remove_ballot_box(box=1, **town.how)
+    assert heard(giver)[-1] == heard(holder)[-1] == "选民00的委托撤回了，由本人投票。"
+    assert "选民00委托您" in heard(holder)[0]
+    assert heard(housebound) == [voters.MOBILE_BOX_NOTICE, voters.MOBILE_BOX_CANCELLED_NOTICE]
+
+
+def test_a_holder_hears_that_her_proxy_ended_with_its_giver(town):
+    voters.record_proxy(voter=town.lines[0], holder=town.lines[1], on=town.today - timedelta(days=2), **town.how)
+    voters.remove_voter(voter=town.lines[0], **town.how)
+    assert heard(town.people[1])[-1] == "选民00不在选民名单上了，不用再代为投票。"
+
+
+def test_candidates_hear_that_they_are_checked_and_that_a_vote_is_void(hall, world):
+    hall.seven().nominate(world.wang, checker="")
+    candidates.confirm_candidate_eligible(order=8, checker="选举委员会", **hall.how)
+    ballot_boxes.void_running_vote(reason="印错了", **hall.print().how)
+    assert heard(world.wang)[1:] == ["经选举委员会审查，您是正式候选人了。", "这次投票作废了，要重新投，您还是候选人。"]
+
+
+@pytest.mark.parametrize("checker", ["周审", "周审的老伴"])
+def test_a_check_is_made_again_when_its_maker_or_her_household_is_nominated(hall, world, checker):
+    late = add_person(name="周审", place=world.door, birth_year=1960, by=SYSTEM, now=hall.now)
+    add_person(name="周审的老伴", place=world.door, by=SYSTEM, now=hall.now)
+    rival = add_person(name="钱八", place=world.gh, birth_year=1960, by=SYSTEM, now=hall.now)
+    hall.seven().nominate(rival, checker=f"老严、{checker}").nominate(late)
+    assert "要换人再审查" in heard(rival)[-1]
+    assert [one.row.name for one in schedule.list_candidate_rows(hall.file) if one.lapsed] == ["钱八"]
+    with pytest.raises(Refusal, match="有 1 位候选人要换人重新审查"):
+        hall.print()
+    candidates.confirm_candidate_eligible(order=8, checker="老严", **hall.how)
+    assert len(hall.print().state.running.ballot.lines) == 9
+    assert list(checks.run_integrity_checks()) == []
+
+
+def test_a_voter_who_is_written_in_and_stands_again_is_told_checked_and_kept_from_the_count(world):
+    poll = Poll(world.committee, "residents").register(2, hung=None)
+    name, son = "阿依古丽·买买提", add_person(name="艾力", place=world.door, by=SYSTEM, now=poll.now)
+    she = add_person(name=name, place=world.door, birth_year=1960, by=SYSTEM, now=poll.now)
+    voters.register_voters(people=[she], ground="hukou", **poll.how)
+    ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)
+    ballot_boxes.record_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.hang("list", 20).seven().print().how)
+    ballot_boxes.begin_ballot_count(mixed=True, **poll.open(3, seal="7").how)
+    results.announce_vote_result(**poll.count(["o-ooo--"] * 2 + [Reading("o-ooo--", (("member", name),))]).how)
+    assert "还是候选人" in heard(she)[-1]
+    with pytest.raises(Refusal, match=f"{name} 是选票上另选的"):
+        poll.print()
+    office, hers = signed_in("office-1", "office", world.street), reverse("election:candidate", args=[poll.number, 8])
+    assert hers in office.get(reverse("election:candidates", args=[poll.number])).content.decode()
+    assert "登记资格审查" in office.get(hers).content.decode()
+    assert office.post(hers, {"do": "check", "checker": son.name}).status_code == 422
+    assert office.post(hers, {"do": "check", "checker": "选举委员会"}).status_code == 302
+    with pytest.raises(Refusal, match="住一个门里"):
+        poll.print().table((son, *CREW[1:]))
+    assert list(checks.run_integrity_checks()) == []
+
+
+def test_candidates_hear_of_another_day_and_of_a_cancellation(town, world):
+    town.nominate(world.wang)
+    scheduling.reschedule_election(starts_at=(town.now + timedelta(days=1)).replace(minute=0), room="食堂", **town.how)
+    scheduling.cancel_election(reason="台风", **town.how)
+    assert [words[-7:] for words in heard(world.wang)[1:]] == [":00，食堂。", "取消了。台风。"]
+
+
+def test_who_stands_again_and_whose_office_ends_hears_of_it(hall, world):
+    since = hall.today - timedelta(days=900)
+    appoint_to_office(group=world.committee, title="主任", person=world.li, starts_on=since, by=SYSTEM, now=hall.now)
+    sixth = add_person(name="陈六", place=world.gh, birth_year=1960, by=SYSTEM, now=hall.now)
+    for name, post in SEVEN.items():
+        hall.nominate(sixth if name == "陈六" else name, post)
+    hall.vote(FOUR_WIN)
+    assert "还是候选人" in heard(sixth)[-1]
+    results.install_elected_officers(where="墙上", **hall.vote(["o-"] * 41).how)
+    assert "上一届的主任任期到" in heard(world.li)[-1]
+
+
+@pytest.mark.parametrize("registered", [True, False])
+def test_elected_namesakes_are_told_apart_on_the_page_and_in_the_appraisal(hall, world, client, registered):
+    hall.nominate("丁一", "head").nominate("王二", "head").nominate("冯三").nominate("刘四")
+    for note in ("东区", "西区"):
+        she = add_person(name="李五", place=world.gh, birth_year=1960, by=SYSTEM, now=hall.now)
+        hall.nominate(she if registered else "李五", note=note)
+    hall.nominate("黄七").vote(["o-oooo-"] * 41).conclude()
+    both = ["李五（东区）", "李五（西区）"]
+    page = client.get(reverse("community", args=[world.gh.code])).content.decode()
+    assert all(f"<b>{name}</b>" in page for name in both)
+    members = [
+        one for one in list_serving_members(world.committee.kind, world.gh.path, hall.today) if "李五" in one.name
+    ]
+    assert [one.name for one in members] == both
+    assert all(one.is_same_person(None, "李五") for one in members)  # a login of that name does not count her votes

@@ -1,0 +1,133 @@
+"""Objections to a result, recounts, annulments, and a further vote to which too few come."""
+
+from __future__ import annotations
+
+from datetime import date, timedelta
+
+import pytest
+from django.test import Client
+
+from mulin.apps.election.actions import ballot_boxes, result_objections, results
+from mulin.apps.election.paper import notices
+from mulin.apps.election.paper.page_layout import ElectionLetterhead
+from mulin.core.access.actions.cards import get_or_create_resident_login
+from mulin.core.gate import SYSTEM
+from mulin.core.groups.actions import appoint_to_office
+from mulin.core.groups.queries import list_office_holders
+from mulin.core.meetings import audience
+from mulin.core.people import personal_data
+from mulin.core.records import checks
+from mulin.core.records.writing import RegisterWriter
+from mulin.core.refusals import Refusal
+from tests.apps.election.election_setup import FOUR_WIN, Poll
+from tests.browsers import signed_in
+from tests.staff_pages import read_filled_button
+
+DING_WINS = ["o-oooo-"] * 21 + ["-ooooo-"] * 20
+WANG_WINS = ["o-oooo-"] * 20 + ["-ooooo-"] * 21
+
+
+def holders(world, day):
+    return [str(one) for one in list_office_holders(world.committee, day)]
+
+
+def test_a_recount_changes_the_winner_and_both_counts_stay_public(hall, world):
+    hall.seven().vote(DING_WINS)
+    secretary, record = signed_in("gh-colleague", "secretary", world.gh), f"/desk/elections/{hall.number}/"
+    resident = Client()
+    resident.force_login(get_or_create_resident_login(world.wang, now=hall.now))
+    assert "结果哪里不对" in resident.get(f"/elections/{hall.number}/voters/").text
+    resident.post(f"/elections/{hall.number}/voters/", {"do": "contest", "text": "第七张念错了"})
+    label, answer = read_filled_button(secretary.get(record).text)
+    assert (label, "第七张念错了" in secretary.get(answer).text) == ("答复异议", True)
+    with pytest.raises(Refusal, match="异议还没有答复"):
+        hall.conclude()
+    upheld = {"order": 1, "upheld": "yes", "reason": "重计属实"}
+    assert "请先重新计票" in secretary.post(answer, upheld).text
+    assert secretary.post(record, {"do": "annul", "reason": "不服"}).status_code == 404
+    secretary.post(record, {"do": "recount", "vote": 1, "reason": "唱票可能有误"})
+    assert hall.elected == []
+    assert "要由街道（乡镇）认定" in secretary.post(record, {"do": "void", "reason": "不数了"}).text
+    results.announce_vote_result(**hall.count(WANG_WINS).how)
+    secretary.post(answer, upheld)
+    hall.conclude()
+
+    assert holders(world, hall.today)[0] == "主任 王二"
+    page = Client().get(f"/elections/{hall.number}/").text
+    sheet = repr(
+        notices.build_election_result_notice(ElectionLetterhead(hall.file, "https://example.org/", "", hall.today, ""))
+    )
+    for words in (
+        "选举委员会决定重新计票",
+        "唱票可能有误",
+        "原结果：当选",
+        "第 1 次投票（重新计票）",
+        "认为成立：重计属实",
+        "对结果有异议，可以向",
+    ):
+        assert (words, words in page, words in sheet) == (words, True, True)
+    assert "第七张" not in page + sheet
+    votes = Client().get(f"/elections/{hall.number}/sums.json").json()["votes"]
+    assert [(one["state"], one["piles"][0]["lines"][0]["yes"]) for one in votes] == [("set_aside", 21), ("counted", 20)]
+    assert list(checks.run_integrity_checks()) == []
+
+
+@pytest.mark.parametrize(("days", "listed"), [(0, True), (1, True), (40, True), (40, False)])
+def test_an_annulment_ends_the_new_offices_and_the_old_go_on(hall, world, monkeypatch, days, listed):
+    term = {"starts_on": date(2020, 1, 1), "ends_on": hall.today + timedelta(days=10)}
+    old = appoint_to_office(group=world.committee, title="主任", person=world.li, by=SYSTEM, now=hall.now, **term)
+    hall.seven().vote(DING_WINS)
+    with monkeypatch.context() as earlier:
+        if not listed:  # as earlier releases wrote the entry
+            build = RegisterWriter.build_entry
+            earlier.setattr(
+                RegisterWriter,
+                "build_entry",
+                lambda w, verb, fact, **how: build(w, verb, {k: v for k, v in fact.items() if k != "ended"}, **how),
+            )
+        hall.conclude()
+    secretary = signed_in("gh-colleague", "secretary", world.gh)
+    refused = secretary.post(f"/desk/elections/{hall.number}/", {"do": "recount", "vote": 1, "reason": "再数"})
+    assert "要由街道（乡镇）处理" in refused.text
+    told = []
+    monkeypatch.setattr(
+        audience, "notify_recipients", lambda people, *, text, **_how: told.extend([text] * len(people))
+    )
+    hall.how["now"] = hall.now = hall.now + timedelta(days=days)
+    result_objections.annul_election(reason="查实贿选", **hall.how)
+
+    day = hall.today + timedelta(days=days)
+    old.refresh_from_db()
+    assert holders(world, day) == [str(old)]
+    assert old.ends_on == (term["ends_on"] if days < 10 else None)
+    assert ["请您继续担任主任" in text for text in told] == [True]
+    assert (hall.state.phase, list(checks.run_integrity_checks())) == ("preparing", [])
+    hall.vote(WANG_WINS).conclude()
+    assert holders(world, day) == ["主任 王二", "委员 冯三", "委员 刘四", "委员 李五", "委员 陈六"]
+    assert list(checks.run_integrity_checks()) == []
+
+
+def test_a_result_that_a_later_election_followed_stays(hall, world):
+    hall.seven().vote(DING_WINS).conclude()
+    Poll(world.committee, "residents")
+    with pytest.raises(Refusal, match="后来又办了选举"):
+        result_objections.annul_election(reason="查实贿选", **hall.how)
+    assert len(holders(world, hall.today)) == 5
+
+
+def test_when_too_few_come_again_the_elected_take_office_and_the_seat_stays_vacant(hall, world):
+    hall.seven().vote(FOUR_WIN)
+    with pytest.raises(Refusal, match="请先再选一次"):
+        hall.conclude(vacant=True)
+    ballot_boxes.begin_ballot_count(mixed=True, **hall.print().open(12).how)
+    office = signed_in("office-1", "office", world.street)
+    label, href = read_filled_button(office.get(f"/desk/elections/{hall.number}/").text)
+    office.post(href, {"where": "公告栏", "vacant": "on"})
+    assert (label, len(holders(world, hall.today)), hall.state.open_seats) == ("确认新班子上任", 4, 1)
+
+
+def test_her_copy_calls_an_objection_to_the_result_by_its_name(hall, world):
+    hall.seven().vote(DING_WINS)
+    result_objections.object_to_result(person=world.wang, text="第七张念错了", **hall.how)
+    lines = personal_data.find_personal_data_store("election").lines(world.wang)
+    assert [row.what for row in lines if row.text == "第七张念错了"] == ["对结果的异议"]

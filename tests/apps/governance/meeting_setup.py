@@ -1,0 +1,85 @@
+"""Statutory meetings, held through the real actions."""
+
+from __future__ import annotations
+
+from datetime import date, datetime, timedelta
+from typing import Any
+
+from mulin.apps.deliberation import actions as floor
+from mulin.apps.deliberation.models import Motion
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.groups.actions import appoint_to_office
+from mulin.core.groups.models import Group, Office
+from mulin.core.meetings import actions
+from mulin.core.meetings.rules import ChannelCount
+from mulin.core.people.actions import add_person
+from mulin.core.people.models import Person
+from mulin.core.places.models import Place
+from tests.core.street_setup import NOW, group
+
+ACTING = {"by": SYSTEM, "now": NOW}
+
+
+def person(name: str, place: Place, **more: Any) -> Person:
+    return add_person(name=name, place=place, **ACTING, **more)
+
+
+def herself(one: Person) -> Viewer:
+    return Viewer(ref=f"login:{one.uuid}", person=str(one.uuid))
+
+
+def serve(body: Group, name: str = "", **more: Any) -> Office:
+    return appoint_to_office(group=body, title="委员", holder_name=name, starts_on=date(2024, 1, 1), **ACTING, **more)
+
+
+def supervisor(place: Place) -> Office:
+    return serve(group(place, f"{place.code}:supervisors", "supervisors", "居务监督委员会"), "严监督")
+
+
+class Sitting:
+    """A meeting with one item, called, listed and announced in time."""
+
+    def __init__(
+        self,
+        place: Place,
+        procedure: str,
+        capacity: str,
+        listed: int,
+        start: datetime = NOW,
+        *,
+        about: str = "",
+        **call: Any,
+    ) -> None:
+        early = start - timedelta(days=15)
+        self.row = actions.create_meeting(procedure=procedure, title="年会", place=place, by=SYSTEM, now=early)
+        self.number = self.row.thread.number
+        self.how = {"number": self.number, "by": SYSTEM, "now": start}
+        before = self.how | {"now": early}
+        actions.add_agenda_item(title="一年的事", about=about, **before)
+        actions.call_meeting(starts_at=start, room="礼堂", **call, **before)
+        actions.add_to_roll(lines=[actions.NewRollLine(capacity, name=f"代表{n:02}") for n in range(listed)], **before)
+        actions.record_notice_posted(posted_at=early, where="公开栏", **before)
+
+    def open(self, chair: Office | None = None) -> Sitting:
+        self.seats = [
+            actions.sign_in_attendee(listed=one.uuid, **self.how).uuid for one in self.row.roll.order_by("pk")
+        ]
+        if chair:
+            actions.record_meeting_chair(seat=actions.sign_in_attendee(office=chair, **self.how).uuid, **self.how)
+        actions.open_meeting_sitting(**self.how)
+        return self
+
+    def move(self) -> Motion:
+        motion = floor.propose_motion(item=1, text="照方案办", mover=self.seats[0], **self.how)
+        floor.second_motion(motion=motion.uuid, seat=self.seats[1], **self.how)
+        return floor.close_debate(motion=motion.uuid, **self.how)
+
+    def resolve(self) -> str:
+        motion = self.move().uuid
+        floor.record_vote_count(motion=motion, counts=[ChannelCount("hand", len(self.seats), 0, 0)], **self.how)
+        return floor.create_resolution(motion=motion, **self.how).thread.number
+
+    def close(self) -> None:
+        self.how["now"] += timedelta(hours=1)
+        actions.record_item_result(order=1, text="议完了", **self.how)
+        actions.close_meeting(**self.how)

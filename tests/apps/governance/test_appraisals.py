@@ -1,0 +1,130 @@
+"""The yearly appraisal, and reminders of regular meetings."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import date
+
+import pytest
+from django.urls import reverse
+
+from mulin.apps.governance.actions import appraisals
+from mulin.apps.governance.models import Rating
+from mulin.core.meetings import actions as meetings
+from mulin.core.meetings.actions.procedures import create_procedure_version, override_procedure_locally
+from mulin.core.records import tasks as records_tasks
+from mulin.core.refusals import Refusal
+from tests.apps.governance.meeting_setup import Sitting, person, serve, supervisor
+from tests.core.street_setup import NOW, TODAY, client, later, viewer
+
+UNFIT, HALF_UNFIT = (2, 0, 4), (3, 0, 3)
+
+
+def appraisal(town, chair, days=0):
+    return Sitting(town.gh, "yearly_appraisal", "representative", 5, later(days=days)).open(chair)
+
+
+def rate(sitting, votes, **more):
+    appraisals.record_committee_ratings(votes={sitting.row.roll.get(capacity="committee"): votes}, **sitting.how | more)
+
+
+def due(by, now=NOW):
+    tasks = [one for one in records_tasks.list_open_tasks(by, now=now) if one.kind.name.startswith("governance.")]
+    return {one.kind.name.removeprefix("governance."): one.due for one in tasks}
+
+
+def test_only_two_unfit_grades_in_a_row_end_the_office(town):
+    chair = supervisor(town.gh)
+    for days, votes in ((-300, UNFIT), (-200, HALF_UNFIT), (-100, UNFIT)):
+        rate(appraisal(town, chair, days), votes)
+    last = appraisal(town, chair)
+    with pytest.raises(appraisals.EndsOffice):
+        rate(last, UNFIT)
+    rate(last, UNFIT, confirmed=True)
+    town.head.refresh_from_db()
+    assert town.head.ends_on == TODAY
+    with pytest.raises(Refusal, match="不能再改"):
+        rate(last, HALF_UNFIT)
+
+
+def test_votes_are_typed_in_after_the_meeting_and_corrected(town):
+    sitting = appraisal(town, supervisor(town.gh))
+    sitting.close()
+    assert "appraisal" in due(town.secretary)
+    with pytest.raises(Refusal, match="1 到 6"):
+        rate(sitting, (7, 0, 0))
+    rate(sitting, UNFIT)
+    rate(sitting, (4, 0, 2))
+    assert Rating.objects.get().grade == "fit"
+    assert not due(town.secretary)
+
+
+def test_a_committee_member_neither_supervises_nor_chairs_nor_counts(town):
+    chair = supervisor(town.gh)
+    sitting = Sitting(town.gh, "yearly_appraisal", "representative", 5)
+    meetings.record_meeting_chair(seat=meetings.sign_in_attendee(office=town.head, **sitting.how).uuid, **sitting.how)
+    with pytest.raises(Refusal, match="监督委员会的成员主持"):
+        meetings.open_meeting_sitting(**sitting.how)
+    with pytest.raises(Refusal, match="不能记票"):
+        rate(appraisal(town, chair), UNFIT, by=replace(town.secretary, name="俞主任"))
+    with pytest.raises(Refusal, match="不能同时"):
+        serve(chair.group, "俞主任")
+    serve(town.committee, person=person("王委员", town.door))
+    with pytest.raises(Refusal, match="近亲属"):
+        serve(chair.group, person=person("王家属", town.door))
+
+
+def test_a_reminder_returns_each_period_and_stays_when_it_is_missed(town):
+    assert due(town.secretary) == dict.fromkeys(("delegates", "appraisal"), date(2026, 12, 31))
+    Sitting(town.gh, "delegates", "representative", 4).open().close()
+    assert "delegates" not in due(town.secretary, later(days=37))
+    for days in (38, 250):
+        assert due(town.secretary, later(days=days))["delegates"] == date(2027, 6, 30)
+    village = due(viewer("secretary", town.yx), later(days=38))
+    assert (village["delegates"], village["assembly"]) == (date(2027, 3, 31), date(2027, 12, 31))
+    create_procedure_version(
+        code="delegates",
+        figures={"every_months": 2},
+        starts_on=TODAY,
+        source="省办法",
+        by=viewer("office", town.street),
+        now=NOW,
+    )
+    assert due(town.secretary, later(days=38))["delegates"] == date(2027, 2, 28)
+    how = {"figures": {"every_months": 1}, "starts_on": TODAY, "source": "居民公约", "by": town.secretary, "now": NOW}
+    override_procedure_locally(code="delegates", place=town.gh, **how)
+    assert due(town.secretary, later(days=38))["delegates"] == date(2026, 12, 31)
+
+
+def test_the_three_grades_together_have_at_least_one_vote_and_no_more_than_are_present(town):
+    sitting = appraisal(town, supervisor(town.gh))
+    for votes in ((0, 0, 0), (3, 2, 2), (1, 5, 1)):
+        with pytest.raises(Refusal, match="1 到 6"):
+            rate(sitting, votes)
+    for votes, grade in (((0, 1, 0), "fair"), ((3, 0, 0), "fair"), ((0, 0, 3), "fair"), ((1, 1, 4), "unfit")):
+        rate(sitting, votes)
+        assert Rating.objects.get().grade == grade
+
+
+def test_an_appraisal_needs_two_thirds_present_and_is_graded_by_those(town):
+    sitting = appraisal(town, supervisor(town.gh))
+    sitting.how["now"] = later(minutes=10)
+    for seat in sitting.seats[-3:]:
+        meetings.sign_out_attendee(seat=seat, **sitting.how)
+    with pytest.raises(Refusal, match="应到 6，在场 3，至少要 4"):
+        rate(sitting, (3, 0, 0))
+    meetings.record_attendee_return(seat=sitting.seats[-1], **sitting.how)
+    rate(sitting, (3, 0, 0))
+    assert (Rating.objects.get().review.present, Rating.objects.get().grade) == (4, "fit")
+
+
+def test_the_correction_form_keeps_votes_with_their_member_when_the_list_has_changed(town):
+    sitting = Sitting(town.gh, "yearly_appraisal", "representative", 15).open(supervisor(town.gh))
+    meetings.add_to_roll(
+        lines=[meetings.NewRollLine("committee", name=name) for name in ("王委员", "李委员")], **sitting.how
+    )
+    head, first, second = sitting.row.roll.filter(capacity="committee").order_by("pk")
+    appraisals.record_committee_ratings(votes={head: (6, 0, 0), first: (1, 2, 3), second: (5, 1, 0)}, **sitting.how)
+    meetings.remove_from_roll(listed=first.uuid, **sitting.how)
+    form = client("secretary", town.gh).get(reverse("governance:rate", args=[sitting.number])).context["form"]
+    assert [form.initial[f"{second.uuid}-{grade}"] for grade in ("fit", "fair", "unfit")] == [5, 1, 0]

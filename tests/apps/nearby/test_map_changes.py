@@ -1,0 +1,157 @@
+"""What happens to the map stands in the register, moves the minutes at once, and is checked at night."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import timedelta
+
+import pytest
+from django.http import Http404
+
+from mulin.apps.nearby import checks as own_checks
+from mulin.apps.nearby import entry_text
+from mulin.apps.nearby.actions import errands, error_reports, facilities, home_services, map_corrections
+from mulin.apps.nearby.actions.facilities import FacilityDetails, compute_facility_version
+from mulin.apps.nearby.models import HomeService, Report
+from mulin.apps.nearby.queries import walking_times
+from mulin.core.gate import ANONYMOUS
+from mulin.core.people import personal_data
+from mulin.core.places.models import Facility, Place
+from mulin.core.places.walking_network import load_walking_map
+from mulin.core.records.models import Entry, Thread
+from mulin.core.records.writing import load_thread_entries
+from mulin.core.refusals import Changed, Refusal
+from tests import street_map
+from tests.world import NOON, World, build, later
+
+pytestmark = pytest.mark.django_db
+SHOP = FacilityDetails(
+    need="market", name="新菜店", place_path="BG/GH/", source="去看过", hours="每天 6点到18点", **street_map.at(490, -5)
+)
+
+
+@pytest.fixture
+def world() -> World:
+    made = build()
+    street_map.build(made.gh)
+    return made
+
+
+def minutes(need: str, pace: str = "old", days: int = 0) -> int | None:
+    known = load_walking_map(later(days=days))
+    assert known
+    found = walking_times.list_nearest_facilities(
+        walking_times.compute_walking_times(known, pace), known.number["BG/GH/3/"]
+    )
+    return next((one.minutes for one in found if one.need.code == need and one.facility), None)
+
+
+def told() -> list[str]:
+    return [
+        entry_text.describe_nearby_entry(line)[0] for line in load_thread_entries(Thread.objects.get(kind="circle"))
+    ]
+
+
+def findings() -> list[str]:
+    return [step.what for step in own_checks._verify_facilities() if not isinstance(step, int)]
+
+
+def test_a_new_shop_changes_the_minutes_until_it_closes(world: World) -> None:
+    assert minutes("market") == 3
+    row = facilities.add_facility(said=SHOP, by=world.worker, now=NOON, key="once")
+    assert facilities.add_facility(said=SHOP, by=world.worker, now=NOON, key="once") == row
+    assert (row.hours, minutes("market")) == ("Mo-Su 06:00-18:00", 1)
+    based_on = compute_facility_version(row)
+    facilities.update_facility(facility=row, said=replace(SHOP, name="小菜店"), by=world.worker, now=NOON)
+    with pytest.raises(Changed):
+        facilities.update_facility(facility=row, said=SHOP, by=world.worker, now=NOON, based_on=based_on)
+    facilities.close_facility(facility=row, by=world.worker, now=later(days=3))
+    assert (minutes("market", days=2), minutes("market", days=3)) == (1, 3)
+    assert told() == ["地图上多了一处：新菜店", "改了小菜店的登记", "小菜店不在了"]
+    assert not findings()
+    Facility.objects.filter(pk=row.pk).update(hours="Mo-Su 00:00-24:00")
+    assert findings() == ["设施的登记和台账不一致"]
+
+
+@pytest.mark.parametrize("wrong", [{"hours": "看心情"}, {"source": " "}, {"need": "nothing"}, {"name": ""}])
+def test_what_cannot_be_kept_is_refused_and_nothing_is_written(world: World, wrong: dict[str, str]) -> None:
+    with pytest.raises(Refusal):
+        facilities.add_facility(said=replace(SHOP, **wrong), by=world.worker, now=NOON)
+    assert not Thread.objects.filter(kind="circle").exists()
+
+
+def test_the_map_is_changed_by_those_who_work_there(world: World) -> None:
+    shop = Facility.objects.get(need="market")
+    for by in (world.stranger, ANONYMOUS, world.unit):
+        with pytest.raises(Http404):
+            facilities.close_facility(facility=shop, by=by, now=NOON)
+        with pytest.raises(Http404):
+            map_corrections.add_map_correction(
+                kind="closed", points=[(1, 1)], place_path="BG/GH/", source="x", by=by, now=NOON
+            )
+
+
+def test_what_is_marked_on_the_ways_counts_at_once_and_can_be_taken_off(world: World) -> None:
+    assert minutes("pharmacy", "wheelchair") is None
+    stairs = street_map.at(600, 20)
+    ramp = map_corrections.add_map_correction(
+        kind="ramp",
+        points=[(stairs["lon_e7"], stairs["lat_e7"])],
+        place_path="BG/GH/",
+        source="推着轮椅走过",
+        by=world.worker,
+        now=NOON,
+    )
+    assert minutes("pharmacy", "wheelchair") == 4
+    map_corrections.end_map_correction(row=ramp, by=world.worker, now=later(days=1))
+    map_corrections.end_map_correction(row=ramp, by=world.worker, now=later(days=1))
+    assert (minutes("pharmacy", "wheelchair"), minutes("pharmacy", "wheelchair", days=1)) == (4, None)
+    assert told() == ["路上标了：台阶边上有坡道", "路上去掉了：台阶边上有坡道"]
+
+
+def test_what_somebody_noticed_is_looked_at_and_her_words_go(world: World) -> None:
+    shop = Facility.objects.get(need="market")
+    for _twice in range(2):
+        error_reports.report_facility_error(facility=shop, what="closed", words="", by=ANONYMOUS, now=NOON)
+    error_reports.report_facility_error(facility=shop, what="hours", words="中午也关门", by=ANONYMOUS, now=NOON)
+    assert Report.objects.count() == 2
+    with pytest.raises(Http404):
+        error_reports.record_facility_check(facility=shop, right=True, by=world.stranger, now=NOON)
+    error_reports.record_facility_check(facility=shop, right=False, by=world.worker, now=later(days=1))
+    assert set(Report.objects.values_list("right", "words")) == {(False, "")}
+    assert told()[-1] == "去看了桂花菜场，不是这样"
+    assert "中午也关门" not in "".join(Entry.objects.values_list("payload", flat=True))
+
+
+def test_errands_are_listed_with_their_papers(world: World) -> None:
+    shop = Facility.objects.get(need="clinic")
+    errands.add_errand(facility=shop, name="配药", papers="身份证\n医保卡\n", by=world.worker, now=NOON)
+    errand = shop.errands.get()
+    assert errand.to_bring == ["身份证", "医保卡"]
+    errands.remove_errand(errand=errand, by=world.worker, now=NOON)
+    assert told() == ["卫生服务站可以办：配药", "卫生服务站不再办：配药"]
+
+
+def test_who_comes_to_the_house_is_found_and_forgotten_by_her_number(world: World) -> None:
+    row = home_services.add_home_service(
+        place=Place.objects.get(path="BG/GH/"),
+        name="王师傅",
+        does="理发",
+        phone=world.wang.phone,
+        source="问过",
+        by=world.worker,
+        now=NOON,
+    )
+    part = personal_data.find_personal_data_store("nearby")
+    assert part
+    assert [line.text for line in part.lines(world.wang)] == ["王师傅：理发"]
+    assert part.erase(world.wang, world.clerk, NOON).gone == 1
+    assert not HomeService.objects.filter(pk=row.pk).exists()
+    assert "王师傅" not in "".join(Entry.objects.values_list("payload", flat=True))
+
+
+def test_a_year_ago_there_was_less(world: World) -> None:
+    facilities.add_facility(said=SHOP, by=world.worker, now=NOON)
+    before = load_walking_map(NOON, day=NOON.date() - timedelta(days=1))
+    assert before
+    assert "新菜店" not in {row.name for row in before.facilities}

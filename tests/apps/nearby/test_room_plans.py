@@ -1,0 +1,144 @@
+"""What goes into a centre: rooms that serve those who can walk there, and who checks it again."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from django.core.cache import cache
+from django.test import Client
+from django.urls import reverse
+from django.utils import timezone
+
+from mulin.apps.nearby import checks, entry_text
+from mulin.apps.nearby.actions import siting
+from mulin.apps.nearby.models import Study
+from mulin.apps.nearby.queries.study import build_study_context, is_study_proof_valid
+from mulin.apps.nearby.rules.room_plans import FIRST, LEFT_OUT, MAY, ROOMS, SLOTS, WANTED, RoomPlanQuestion
+from mulin.apps.surveys.rules.questions import Question
+from mulin.core.jobs.running import run_next_job
+from mulin.core.people.models import Household, Person
+from mulin.core.places import walking_network
+from mulin.core.records.writing import load_thread_entries
+from mulin.core.refusals import Refusal
+from tests import street_map
+from tests.apps.surveys.surveys import QUESTIONS, finished
+from tests.browsers import signed_in
+from tests.world import NOON, World, build
+
+HERE = street_map.at(2100)["lon_e7"], street_map.at(2100)["lat_e7"]
+WISHES = tuple((code, MAY) for code in ROOMS)
+
+
+@pytest.fixture
+def world() -> World:
+    """Two hundred old people and forty pupils beside the centre, as many again an hour away."""
+    cache.clear()
+    made = build()
+    street_map.build(made.gh)
+    for number, east in (("21", 2100), ("22", 9000)):
+        home = street_map.house(made.gh, number, east)
+        household = Household.objects.create(door=home)
+        born = [1950] * 200 + [2015] * 40
+        Person.objects.bulk_create(
+            Person(
+                name="某人", name_key="某人", household=household, place=home,
+                place_path=home.path, birth_year=year, added_at=NOON,
+            )
+            for year in born
+        )  # fmt: skip
+    walking_network.invalidate_walking_map()
+    return made
+
+
+def worked_out(world: World, asked: RoomPlanQuestion) -> Study:
+    study = siting.request_room_plan(asked=asked, place=world.gh, by=world.worker, now=NOON)
+    job = run_next_job(lambda: NOON)
+    assert job
+    assert (job.state, job.failure) == ("done", "")
+    study.refresh_from_db()
+    return study
+
+
+@pytest.mark.django_db
+def test_rooms_take_turns_and_seat_those_who_can_walk_there(world: World) -> None:
+    study = worked_out(world, RoomPlanQuestion(5000, HERE, WISHES))
+    found = json.loads(study.answer)
+    assert found["comers"] >= 240
+    assert found["comers"] < 480, "nobody walks an hour to a reading room"
+    assert (found["value"], found["proven"]) == (0, True)
+    assert sum(found["area"].values()) <= found["usable"] == 3500
+    in_the_hall = {(code, slot) for code, slot, _area, _people in found["open"] if ROOMS[code].share == "hall"}
+    assert {("canteen", 0), ("dancing", 2)} <= in_the_hall
+    page = build_study_context(study, NOON, everybody=True)
+    assert len(page["walls"][0]["slots"]) == len(SLOTS)
+    assert [entry_text.describe_nearby_entry(line)[0] for line in load_thread_entries(study.thread)][
+        1
+    ] == "算好了中心里放什么，并且证明没有更好的"
+
+
+@pytest.mark.django_db
+def test_a_small_house_holds_what_is_wanted_most(world: World) -> None:
+    wishes = tuple((code, {"clinic": FIRST, "nursery": LEFT_OUT, "reading": WANTED}.get(code, MAY)) for code in ROOMS)
+    found = json.loads(worked_out(world, RoomPlanQuestion(200, HERE, wishes)).answer)
+    opened = {code for code, *_more in found["open"]}
+    assert "clinic" in opened
+    assert "nursery" not in opened
+    assert found["value"] > 0
+
+
+@pytest.mark.django_db
+def test_what_does_not_fit_is_said_in_words(world: World) -> None:
+    with pytest.raises(Refusal):
+        siting.request_room_plan(asked=RoomPlanQuestion(50, HERE, WISHES), place=world.gh, by=world.worker, now=NOON)
+    with pytest.raises(Refusal):
+        siting.request_room_plan(asked=RoomPlanQuestion(500, HERE, ()), place=world.gh, by=world.worker, now=NOON)
+    everything = tuple((code, FIRST) for code in ROOMS)
+    siting.request_room_plan(asked=RoomPlanQuestion(200, HERE, everything), place=world.gh, by=world.worker, now=NOON)
+    job = run_next_job(lambda: NOON)
+    assert job
+    assert job.refused
+    assert "放不下" in job.failure
+
+
+@pytest.mark.django_db
+def test_the_night_looks_through_the_plan_again(world: World) -> None:
+    study = worked_out(world, RoomPlanQuestion(5000, HERE, WISHES))
+    assert is_study_proof_valid(study)
+    assert list(checks._verify_studies()) == [1]
+    Study.objects.update(proof=bytes(study.proof).replace(b'"centre"', b'"elsewhere"'))
+    assert [step.what for step in checks._verify_studies() if not isinstance(step, int)] == [
+        "选址的证明和台账里的校验码不一致"
+    ]
+
+
+@pytest.mark.django_db
+def test_from_the_form_to_the_sheet_that_residents_read(world: World, client: Client) -> None:
+    office = signed_in("office-1", "office", world.street)
+    wishes = {code: str(MAY) for code in ROOMS}
+    sent = {"area_m2": "5000", "place": world.gh.code, "pace": "old", "source": "问卷 GH-2026-000001", "key": "k"}
+    at = f"{HERE[0] / 1e7:.7f},{HERE[1] / 1e7:.7f}"
+    answer = office.post(reverse("nearby:new_centre"), {**sent, **wishes, "points": at})
+    assert answer.status_code == 302
+    run_next_job(timezone.now)
+    number = Study.objects.get().thread.number
+    assert "哪间房什么时候做什么" in office.get(reverse("nearby:study", args=[number])).content.decode()
+    sheet = reverse("nearby:dossier", args=[number])
+    assert client.get(sheet).status_code == 404
+    office.post(reverse("nearby:study_show", args=[number]))
+    shown = client.get(sheet, {"check": "1"}).content.decode()
+    assert "问卷 GH-2026-000001" in shown
+    assert "证明成立" in shown
+
+
+@pytest.mark.django_db
+def test_the_wishes_come_from_a_survey_by_its_number(world: World) -> None:
+    names = ("阅览室", "卫生站", "乒乓球室", "课堂")
+    rooms = Question("", "budget", "哪几间？", names, costs=(500, 400, 200, 100), money=800, unit="m²", rule="ticks")
+    number = finished(world.street, world.clerk, 30, questions=(*QUESTIONS, rooms)).thread.number
+    office, address = signed_in("office-1", "office", world.street), reverse("nearby:new_centre")
+    page = office.get(address, {"number": number.lower()})
+    taken = [page.context["form"][name].value() for name in ("clinic", "reading", "course", "canteen", "source")]
+    assert taken == [FIRST, WANTED, LEFT_OUT, MAY, number]
+    assert "没有填：乒乓球室" in page.text
+    assert office.get(address, {"number": number[:-3]}).context["taking"].errors

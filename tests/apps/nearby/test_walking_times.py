@@ -1,0 +1,81 @@
+"""From a door to what is needed: minutes, the way in words, what is in the way, and what is open now."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from django.test import Client
+from django.urls import reverse
+
+from mulin.apps.nearby.queries import walking_times
+from mulin.apps.nearby.rules.directions import describe_route_steps
+from mulin.core.places.models import Place
+from mulin.core.places.walking_network import WalkingMap, load_walking_map
+from tests import street_map
+from tests.queries import no_query_per_row
+from tests.world import NOON, build
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+def home() -> Place:
+    return street_map.build(build().gh)
+
+
+def here() -> WalkingMap:
+    found = load_walking_map(NOON)
+    assert found
+    return found
+
+
+def minutes(pace: str, **when: object) -> dict[str, int]:
+    """Code of every need that is reached -> minutes."""
+    known = walking_times.compute_walking_times(here(), pace, **when)  # type: ignore[arg-type]
+    found = walking_times.list_nearest_facilities(known, here().number["BG/GH/3/"])
+    return {one.need.code: one.minutes for one in found if one.facility}
+
+
+def test_minutes_are_those_of_the_one_who_walks(home: Place) -> None:
+    assert home.path in here().number
+    # to the market: 100 m along the street and 10 m at either end, at 0.8 and at 1.3 m/s
+    assert minutes("old") == {"market": 3, "pharmacy": 5, "clinic": 22, "canteen": 2}
+    assert minutes("adult") == {"market": 2, "pharmacy": 3, "clinic": 14, "canteen": 1}
+    # stairs to the pharmacy, a step before the canteen's door
+    assert minutes("wheelchair") == {"market": 3, "clinic": 19}
+
+
+def test_only_what_is_open_counts_when_asked(home: Place) -> None:
+    assert home
+    assert set(minutes("old", at=NOON)) == {"market", "pharmacy"}  # nobody knows the hours of the others
+    assert set(minutes("old", at=NOON + timedelta(hours=7))) == {"pharmacy"}
+    assert not minutes("old", at=NOON + timedelta(hours=12))
+
+
+def test_the_way_is_told_as_a_neighbour_would(home: Place) -> None:
+    number = here().number[home.path]
+    way = walking_times.find_route_to_need(walking_times.compute_walking_times(here(), "old"), number, "pharmacy")
+    assert way
+    assert describe_route_steps(way.route.legs) == ["沿桂花路走 100 米", "左转，走台阶 40 米", "右转，沿台上弄走 20 米"]
+    stopped = walking_times.find_route_to_need(
+        walking_times.compute_walking_times(here(), "wheelchair"), number, "pharmacy"
+    )
+    assert stopped
+    assert stopped.facility is None
+    assert "有台阶，没有坡道" in stopped.route.sentence
+
+
+def test_the_page_says_it_with_few_questions(client: Client, home: Place) -> None:
+    address = reverse("nearby:building", args=[home.uuid])
+    client.get(address)
+    with no_query_per_row():
+        page = client.get(address).content.decode()
+    assert "桂花菜场" in page
+    assert "<svg" in page
+
+
+def test_a_house_is_found_by_its_number(client: Client, home: Place) -> None:
+    found = client.get(reverse("nearby:where"), {"community": "GH", "door": "3幢201"})
+    assert found["Location"] == reverse("nearby:building", args=[home.uuid])
+    assert "这里没有 77 幢" in client.get(reverse("nearby:where"), {"community": "GH", "door": "77"}).content.decode()

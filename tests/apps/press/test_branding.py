@@ -1,0 +1,104 @@
+"""How a community comes to its face, and what follows from it."""
+
+from __future__ import annotations
+
+import io
+import zipfile
+from unittest import mock
+
+import pytest
+from django.http import Http404
+from django.test import Client
+from django.urls import reverse
+
+from mulin.apps.press.actions import street_signs
+from mulin.apps.press.actions.branding import choose_logo
+from mulin.apps.press.models import Identity
+from mulin.apps.press.paper.print_shop_kit import build_print_shop_kit
+from mulin.apps.press.queries.street_signs import SignPosition
+from mulin.core.records import checks
+from mulin.core.records.models import Entry
+from mulin.core.refusals import Changed, Refusal
+from mulin.engines import typeset
+from tests import street_map
+from tests.apps.care.town import by_card
+from tests.apps.timebank.test_earning import planned
+from tests.browsers import signed_in
+from tests.world import NOON, World
+
+CHOICES = {"name": "桂花新村社区", "name_en": "Guihua Xincun Community", "hue": 65, "motif": "osmanthus"}
+
+
+def chosen(world: World, **changes: object) -> Identity:
+    return choose_logo(place=world.gh, by=world.clerk, now=NOON, **{**CHOICES, **changes})  # type: ignore[arg-type]
+
+
+def test_a_choice_is_told_in_the_register_and_made_once(world: World) -> None:
+    row = chosen(world)
+    assert chosen(world).version == row.version == 1
+    assert chosen(world, hue=180).version == 2
+    assert Entry.objects.filter(verb="face_chosen").count() == 2
+    assert not list(checks.run_integrity_checks())
+    Identity.objects.update(hue=3)
+    assert [one.what for one in checks.run_integrity_checks()] == ["社区的样子和台账不一致"]
+
+
+def test_who_saw_an_older_face_is_told(world: World) -> None:
+    chosen(world, based_on=0)
+    with pytest.raises(Changed):
+        chosen(world, hue=180, based_on=0)
+
+
+def test_only_who_publishes_there_chooses_and_only_what_can_be(world: World) -> None:
+    with pytest.raises(Http404):
+        choose_logo(place=world.gh, by=world.worker, now=NOON, **CHOICES)  # type: ignore[arg-type]
+    with pytest.raises(Refusal, match="图案"):
+        chosen(world, motif="cat")
+
+
+def test_no_two_communities_can_be_taken_for_each_other(world: World) -> None:
+    chosen(world)
+    other = {**CHOICES, "name": "桂花苑社区", "place": world.yx, "by": world.clerk, "now": NOON}
+    with pytest.raises(Refusal, match="桂花新村社区已经用了"):
+        choose_logo(**{**other, "hue": 85})  # type: ignore[arg-type]
+    choose_logo(**{**other, "hue": 200})  # type: ignore[arg-type]
+    choose_logo(**{**other, "motif": "tea"})  # type: ignore[arg-type]
+
+
+@pytest.mark.once
+def test_the_print_shop_gets_everything_in_one_parcel(world: World) -> None:
+    street_map.build(world.gh)
+    chosen(world)
+    spot = SignPosition(*street_map.at(700).values(), 90)
+    street_signs.plan_street_sign(
+        place=world.gh, kind="post", name="北门", spot=spot, needs=["market"], by=world.worker, now=NOON
+    )
+    with zipfile.ZipFile(io.BytesIO(build_print_shop_kit(world.gh, "http://mulin.example/", NOON))) as opened:
+        names = opened.namelist()
+        assert {"README.txt", "logo.pdf", "paper.pdf", "wall.pdf", "web/theme.css", "web/favicon.svg"} <= set(names)
+        assert {"wall/door-01.svg", "house/001.svg", "stairs/02.svg", "street/post-01.svg", "street.pdf"} <= set(names)
+        assert "老年食堂" in opened.read("README.txt").decode()
+
+
+def test_pages_get_its_colours_and_its_mark_and_may_keep_them(world: World, client: Client) -> None:
+    before = client.get("/face/GH/theme.css")
+    assert before.status_code == 200
+    chosen(world)
+    theme = client.get("/face/GH/theme.css")
+    assert theme.content != before.content
+    assert theme["Cache-Control"] == "public, max-age=3600"
+    again = client.get("/face/GH/theme.css", headers={"if-none-match": theme["ETag"]})
+    assert again.status_code == 304
+    for name in ("favicon", "mark", "lying", "standing"):
+        picture = client.get(f"/face/GH/{name}.svg")
+        assert (picture.status_code, picture["Content-Type"]) == (200, "image/svg+xml")
+    assert client.get("/face/GH/other.svg").status_code == client.get("/face/XX/theme.css").status_code == 404
+
+
+def test_papers_for_one_resident_wear_the_face_of_her_community(world: World) -> None:
+    chosen(world)
+    desk, phone = signed_in("gh-worker", "worker", world.gh), by_card(world.wang)
+    with mock.patch.object(typeset, "sheet", wraps=typeset.sheet) as printed:
+        desk.get(reverse("timebank:slip_pdf", args=[planned(world).uuid]))
+        phone.get(reverse("access:looks_sheet"))
+    assert [call.kwargs["look"] is not None for call in printed.call_args_list] == [True, True]

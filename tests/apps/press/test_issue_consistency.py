@@ -1,0 +1,43 @@
+"""What one part of an issue says holds in the others, and the script can be read aloud."""
+
+from __future__ import annotations
+
+from datetime import date
+
+from mulin.apps.press.actions.articles import ArticleContent
+from mulin.apps.press.rules import editions
+from mulin.apps.press.rules.blocks import LiveFigure, Paragraph
+from mulin.apps.press.rules.issue_composition import CHECK_CODE_KEY, ComposedPiece
+from mulin.apps.voice.actions.intake import Speaker
+from mulin.core.publications import news
+from tests.apps.press.test_articles import out
+from tests.apps.reports.briefs import a_matter, delivered
+from tests.world import NOON, World, later
+
+
+def test_praise_is_printed_with_what_became_of_the_matter(world: World) -> None:
+    number = a_matter(world, "灯坏了", Speaker(person=world.wang))
+    out(
+        world,
+        ArticleContent(
+            "灯亮了", (Paragraph(f"见{number}。"), LiveFigure("delivered", "BG/", "2026-03-01", "2026-03-31"))
+        ),
+    )
+    delivered(world, number, number, solved=False)
+    text = next(
+        piece.text
+        for piece in news.collect_stories(news.NewsPeriod("BG/", NOON, later(days=7)))
+        if piece.title == "灯亮了"
+    )
+    assert text[1].startswith("办完的承诺：1；没有解决、重新来过的次数：1")
+    assert text[2].endswith("没有解决，重新来过。")
+
+
+def test_no_check_code_is_read_aloud() -> None:
+    pieces = [
+        ComposedPiece(key=CHECK_CODE_KEY, section="", title="留着有用", text=("3月1日的是：MGSW-HEM3-20E7。",)),
+        ComposedPiece(key=news.THANKS, section="", title="谁帮了忙？", text=("一共2次。", "末尾是03fa77c1e09b42d5。")),
+    ]
+    assert editions.format_read_aloud_script("睦邻", 1, date(2026, 3, 2), pieces).split("\n\n")[1:-1] == [
+        "【1，约10秒】\n谁帮了忙？\n一共两次。\n（停一停）"
+    ]

@@ -1,0 +1,137 @@
+"""Consent that is taken back after printing."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import Any
+from unittest.mock import patch
+
+import pytest
+from django.test import Client
+from django.utils import timezone
+
+from mulin.apps.press.actions import article_review, articles, issue_publishing, issues, photos, redaction
+from mulin.apps.press.actions.articles import ArticleContent
+from mulin.apps.press.actions.photos import PhotoDetails
+from mulin.apps.press.models import Issue, Photo, Revision
+from mulin.apps.press.rules.blocks import Paragraph, Picture
+from mulin.apps.timebank.actions import claims
+from mulin.apps.voice.actions import unit_actions
+from mulin.apps.voice.models import Commitment
+from mulin.core.jobs.models import Job
+from mulin.core.people.actions.consents import record_consent, withdraw_consent
+from mulin.core.records import attachments, checks
+from mulin.core.records.attachments import get_media_folder
+from mulin.core.records.models import Attachment
+from mulin.core.refusals import Refusal
+from mulin.engines.typeset import BadSheet
+from tests.apps.press.test_issues import SAID, begun, laid
+from tests.apps.timebank.test_earning import confirmed
+from tests.apps.voice.test_matter_workflow import heard, opened
+from tests.browsers import signed_in
+from tests.engines.typeset.pdf_text import text_of
+from tests.world import NOON, World, later, photo
+
+
+def printed(world: World) -> Issue:
+    issue = laid(begun(world))
+    return issue_publishing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
+
+
+def on_paper(issue: Issue) -> list[str]:
+    """The text of the paper and of the large print, without blanks."""
+    files = [get_media_folder() / issue.outputs.get(kind=kind).file.path for kind in ("paper", "large")]
+    return ["".join(text_of(file.read_bytes()).split()) for file in files]
+
+
+def pictured(world: World) -> str:
+    said = ArticleContent("王桂芳家的灯", (Picture(1, "笑得真开心"), Paragraph(f"王桂芳说：{SAID * 6}")))
+    row = articles.create_article(said=said, place=world.gh, by=world.worker, now=NOON)
+    adding = {"uuid": row.uuid, "data": photo("red", (900, 600)), "by": world.worker, "now": NOON}
+    with pytest.raises(Refusal, match="哪几位"):
+        photos.add_article_photo(taken=PhotoDetails("笑得真开心", "李敏", Photo.People.AGREED), **adding)
+    photos.add_article_photo(taken=PhotoDetails("笑得真开心", "李敏", Photo.People.AGREED, [world.wang]), **adding)
+    article_review.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
+    return f"/news/{article_review.approve_article(uuid=row.uuid, by=world.clerk, now=NOON).thread.number}/"
+
+
+def test_caption_and_name_leave_every_edition(world: World) -> None:
+    article, issue = pictured(world), printed(world)
+    assert "照片上：王桂芳" in on_paper(issue)[0]
+    assert "照片上：王桂芳" in Client().get(article).text
+    withdraw_consent(person=world.wang, purpose="photo", by=world.worker, now=later(days=4))
+    pages = [
+        article,
+        "/news/feed.atom",
+        "/newspaper/feed.atom",
+        *(f"/newspaper/GH/1/{end}" for end in ("", "aloud.txt", "letter.txt")),
+    ]
+    versions = Revision.objects.values_list("words", flat=True)
+    for text in (*on_paper(issue), *(Client().get(page).text for page in pages), *versions):
+        assert [words in text for words in ("王桂芳", "笑得真开心", "三幢的灯")] == [False, False, True]
+    assert not list(checks.run_integrity_checks())
+
+
+def test_the_files_go_even_when_the_issue_cannot_be_set_anew(world: World) -> None:
+    pictured(world)
+    issue = printed(world)
+    with patch.object(redaction, "fit_to_fewest_pages", side_effect=BadSheet("稿件", "排不下")):
+        withdraw_consent(person=world.wang, purpose="photo", by=world.worker, now=later(days=4))
+    assert (issue.outputs.count(), issue.pictures.count()) == (0, 0)
+    assert "某某家的灯" in Client().get("/newspaper/GH/1/").text
+    assert not list(checks.run_integrity_checks())
+    pages = Job.objects.get(kind=redaction.JOB).asked["pages"]
+    for _again in range(2):
+        redaction.reprint_issue(uuid=issue.uuid, pages=pages, now=later(days=4))
+    assert (issue.outputs.count(), issue.pictures.count()) == (2, 2)
+
+
+def test_a_helper_takes_her_name_out_of_the_thanks(world: World) -> None:
+    claims.approve_help(row=confirmed(world), by=world.colleague, now=later(hours=30))
+    record_consent(person=world.li, purpose="news", wording="可以写到我", by=world.worker, now=NOON)
+    issue = begun(world)
+    issues.lay_out_issue(uuid=issue.uuid, version=1, now=later(days=2))
+    issue_publishing.print_issue(uuid=issue.uuid, version=1, by=world.clerk, now=later(days=2))
+    assert all("李志强" in text for text in on_paper(issue))
+    withdraw_consent(person=world.li, purpose="news", by=world.worker, now=later(days=4))
+    assert not any("李志强" in text for text in on_paper(issue))
+
+
+def test_a_public_copy_of_her_photo_goes_with_it(world: World) -> None:
+    pictured(world)
+    thread = Photo.objects.get().article.thread
+    _copy, other = (
+        attachments.create_attachment(
+            thread, photo(colour, (900, 600)), role="after", audience=Attachment.PUBLIC, now=NOON
+        )
+        for colour in ("red", "blue")
+    )
+    withdraw_consent(person=world.wang, purpose="photo", by=world.worker, now=NOON)
+    assert Attachment.objects.get() == other
+
+
+def test_the_photo_of_a_matter_names_who_is_on_it_and_goes_with_her_consent(world: World) -> None:
+    number = heard(world).voice.thread.number
+    opened(world, number)
+    how: dict[str, Any] = {"number": number, "by": world.unit, "now": later(hours=2)}
+    unit_actions.make_commitment(what="换灯", due=date(2026, 3, 9), **how)
+    shot = unit_actions.Photo(photo("red", (900, 600)), "邻居在新灯下")
+    unit_actions.deliver_commitment(commitment=Commitment.objects.get().uuid, text="换好了", photos=[shot], **how)
+    issue = begun(world)
+    Issue.objects.update(site="https://mulin.example")
+    issue = laid(issue)
+    assert any("上面有谁" in remark for remark in issue.noted)
+    slot, editor = issue.slots.get(key=f"matter:{number}"), signed_in("gh-worker", "secretary", world.gh)
+    page, sent = f"/desk/newspaper/{issue.uuid}/piece/{slot.uuid}/", {"version": slot.version, "shown": "王桂芳 3-201"}
+    assert "都同意才能用" in editor.post(page, sent).text
+    assert editor.post(page, sent | {"people": "agreed"}).status_code == 302
+    issue.refresh_from_db()
+    issue = laid(issue)
+    assert not any("上面有谁" in remark for remark in issue.noted)
+    issue_publishing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
+    assert "照片上：王桂芳" in on_paper(issue)[0]
+    withdraw_consent(person=world.wang, purpose="photo", subject=number, by=world.worker, now=timezone.now())
+    for text in (*on_paper(issue), Client().get("/newspaper/GH/1/").text):
+        assert [words in text for words in ("王桂芳", "邻居在新灯下", "换好了")] == [False, False, True]
+    assert not Attachment.objects.filter(role="after").exists()
+    assert not list(checks.run_integrity_checks())

@@ -1,0 +1,100 @@
+"""Signs in the street: true when they are put up, and named when they have become wrong."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from django.http import Http404
+
+from mulin.apps.nearby.actions.facilities import close_facility
+from mulin.apps.press.actions import street_signs
+from mulin.apps.press.models import Sign, SignState
+from mulin.apps.press.paper.street_signs import draw_sign_panel
+from mulin.apps.press.queries.street_signs import SignPosition, list_outdated_signs
+from mulin.core.gate import SYSTEM
+from mulin.core.places import walking_network
+from mulin.core.places.models import Facility
+from mulin.core.refusals import Refusal
+from tests import street_map
+from tests.world import NOON, World
+
+LATER = NOON + timedelta(days=1)
+NEEDS = ("market", "pharmacy", "clinic", "canteen")
+
+
+@pytest.fixture
+def street(world: World) -> World:
+    street_map.build(world.gh)
+    return world
+
+
+def planned(world: World, heading: int = 90, east: int = 700, **changes: object) -> Sign:
+    """At 700 m on a street that runs from west to east."""
+    at = street_map.at(east, 0)
+    facts = {"kind": "post", "name": "三幢门口", "needs": NEEDS, "place": world.gh, "by": world.worker, "now": NOON}
+    return street_signs.plan_street_sign(spot=SignPosition(at["lon_e7"], at["lat_e7"], heading), **{**facts, **changes})  # type: ignore[arg-type]
+
+
+def test_the_arrow_the_minutes_and_the_steps_are_those_of_the_walk(street: World) -> None:
+    said = {arrow.need: arrow for arrow in planned(street).printed}
+    assert (said["market"].turn, said["clinic"].turn) == (180, 0)  # the market lies behind, the clinic ahead
+    assert said["pharmacy"].step_free == "no"  # up the stairs
+    assert said["canteen"].step_free == "no"  # a step at its door
+    assert said["market"].minutes < said["clinic"].minutes
+    turned = {arrow.need: arrow.turn for arrow in planned(street, heading=0).printed}
+    assert (turned["market"], turned["clinic"]) == (270, 90)
+
+
+def test_a_place_without_a_step_on_the_way_bears_the_mark(street: World) -> None:
+    Facility.objects.filter(need="clinic").update(step_free="yes")
+    walking_network.invalidate_walking_map()
+    said = {arrow.need: arrow.step_free for arrow in planned(street).printed}
+    assert (said["clinic"], said["market"]) == ("yes", "")
+
+
+def test_a_sign_that_has_become_wrong_is_listed_until_a_new_one_hangs(street: World) -> None:
+    row = street_signs.record_sign_installed(sign=planned(street), by=street.worker, now=NOON)
+    every = Sign.objects.all()
+    assert not list_outdated_signs(every, NOON)
+    close_facility(facility=Facility.objects.get(need="market"), by=SYSTEM, now=NOON)
+    Facility.objects.filter(need="clinic").update(lon_e7=street_map.at(900)["lon_e7"])
+    walking_network.invalidate_walking_map()
+    reasons = " ".join(list_outdated_signs(every, LATER)[0].reasons)
+    assert "桂花菜场走不到了，或者不在了" in reasons
+    assert "牌上写的是" in reasons
+    renewed = street_signs.record_sign_installed(sign=row, by=street.worker, now=LATER)
+    assert renewed.state == SignState.STANDING
+    assert not list_outdated_signs(every, LATER)
+
+
+def test_a_change_elsewhere_makes_no_sign_wrong(street: World) -> None:
+    street_signs.record_sign_installed(sign=planned(street), by=street.worker, now=NOON)
+    street_map.facility("bus", "远处的车站", 2900)
+    walking_network.invalidate_walking_map()
+    assert not list_outdated_signs(Sign.objects.all(), NOON)
+
+
+@pytest.mark.parametrize("kind", ["post", "map"])
+def test_both_kinds_are_drawn_with_the_minutes_of_today(street: World, kind: str) -> None:
+    panel = draw_sign_panel(planned(street, kind=kind), NOON)
+    assert not panel.missing
+    assert panel.svg() == draw_sign_panel(Sign.objects.get(), NOON).svg()
+
+
+def test_what_cannot_be_is_refused_in_words(street: World) -> None:
+    for changes, words in (({"needs": ()}, "指到哪里|写什么"), ({"name": " "}, "立在哪里"), ({"heading": 7}, "朝哪边")):
+        with pytest.raises(Refusal, match=words):
+            planned(street, **changes)  # type: ignore[arg-type]
+    with pytest.raises(Refusal, match="一处也到不了"):
+        planned(street, needs=("park",))
+    with pytest.raises(Http404):
+        planned(street, by=street.stranger)
+
+
+def test_a_sign_that_was_taken_down_is_not_put_up_again(street: World) -> None:
+    row = planned(street)
+    street_signs.record_sign_removed(sign=row, by=street.worker, now=NOON)
+    street_signs.record_sign_removed(sign=row, by=street.worker, now=NOON)
+    with pytest.raises(Refusal, match="拆了"):
+        street_signs.record_sign_installed(sign=row, by=street.worker, now=NOON)

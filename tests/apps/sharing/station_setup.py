@@ -1,0 +1,135 @@
+"""A reading room in the city, and one in the next community that a resident keeps."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import date, datetime, time, timedelta
+from typing import Any
+
+from django.test import Client
+from django.utils import timezone
+
+from mulin.apps.sharing.actions import cataloguing, lending, reservations, stations, waiting_list
+from mulin.apps.sharing.actions.cataloguing import ItemDetails
+from mulin.apps.sharing.models import Copy, Loan, Station
+from mulin.core.access.actions import issue_neighbour_card
+from mulin.core.access.models import Card
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.groups.actions import appoint_to_office, create_group
+from mulin.core.people.actions import add_person
+from mulin.core.people.models import Person
+from mulin.core.places.models import Facility, Place
+from mulin.core.records import checks, tasks
+from tests.boundary_values import day, moment
+from tests.world import World, build
+
+DAY = timedelta(days=1)
+
+
+def facility(name: str, place: Place, need: str = "library") -> Facility:
+    return Facility.objects.create(
+        need=need, name=name, place_path=place.path, lat_e7=0, lon_e7=0, hours="24/7", starts_on=date(2020, 1, 1)
+    )
+
+
+def own(person: Person) -> Viewer:
+    return Viewer(ref=f"login:{person.uuid}", person=str(person.uuid))
+
+
+def with_card(person: Person) -> Client:
+    client, issued = Client(), issue_neighbour_card(person, by=SYSTEM, now=timezone.now())
+    assert client.post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code == 302
+    return client
+
+
+def card(person: Person) -> str:
+    held = Card.objects.filter(person=person, revoked_at=None).first()
+    return (held or issue_neighbour_card(person, by=SYSTEM, now=timezone.now()).card).number
+
+
+def sound() -> bool:
+    return not list(checks.run_integrity_checks())
+
+
+def stored(loan: Loan) -> Loan:
+    return Loan.objects.get(pk=loan.pk)
+
+
+@dataclass
+class Town:
+    world: World
+    city: Station
+    village: Station
+    keeper: Person
+    now: datetime
+
+    @property
+    def how(self) -> dict[str, Any]:
+        return {"by": self.world.clerk, "now": self.now}
+
+    def after(self, **span: float) -> Town:
+        self.now += timedelta(**span)
+        return self
+
+    def at(self, when: str) -> Town:
+        self.now = moment(when)
+        return self
+
+    def add(
+        self, title: str, station: Station | None = None, *, barcode: str = "", count: int = 1, **facts: Any
+    ) -> Copy:
+        said = ItemDetails(title, **facts)
+        return cataloguing.add_catalogue_item(
+            facts=said, station=station or self.city, barcode=barcode, count=count, **self.how
+        )
+
+    def add_room(self, name: str) -> Copy:
+        return self.add(name, kind="room", facility=facility(name, self.world.gh, "activity"))
+
+    def set_rule(self, starts_on: str, **figures: Any) -> None:
+        usual = {"kind": "book", "most": 5, "days": 30, "renewals": 2, "least_age": 0, "source": "居委会定的"}
+        stations.set_lending_rule(station=self.city, starts_on=day(starts_on), **usual | figures, **self.how)
+
+    def person(self, name: str, born: int = 1960) -> Person:
+        return add_person(name=name, place=self.world.yx, birth_year=born, by=SYSTEM, now=self.now)
+
+    def lend(self, copy: Copy, person: Person, **more: Any) -> lending.LendResult:
+        return lending.lend_copy(copy=copy, person=person, station=copy.station, **self.how, **more)
+
+    def back(self, copy: Copy, station: Station | None = None) -> lending.ReturnResult:
+        return lending.return_copy(copy=copy, station=station or copy.station, **self.how)
+
+    def ask(self, copy: Copy, person: Person) -> Loan:
+        return waiting_list.request_book(
+            item=copy.item, person=person, station=copy.station, by=own(person), now=self.now
+        )
+
+    def reserve(
+        self, copy: Copy, person: Person, first: str, last: str = "", *, hours: tuple[int, ...] = (), weeks: int = 1
+    ) -> list[Loan]:
+        wish = reservations.RequestedPeriod(day(first), day(last or first), *map(time, hours), weeks=weeks)
+        return reservations.reserve_item(item=copy.item, person=person, wish=wish, by=own(person), now=self.now)
+
+    def promise(self, *args: Any, **kwargs: Any) -> list[Loan]:
+        """Reserve, and have the keeper agree."""
+        return reservations.approve_reservation(loan=self.reserve(*args, **kwargs)[0], **self.how).given
+
+    def record(self, copy: Copy, count: int = 1, **columns: Any) -> None:
+        """Write past loans directly, for tests of sums."""
+        usual = {"state": "back", "asked_at": self.now, "due_on": self.now.date()}
+        Loan.objects.bulk_create(Loan(item=copy.item, station=copy.station, **usual | columns) for _ in range(count))
+
+    def due_days(self, kind: str) -> list[str]:
+        return [str(task.due) for task in tasks.list_open_tasks(self.world.clerk, now=self.now, only=kind)]
+
+
+def town() -> Town:
+    world, now = build(), timezone.now()
+    team = create_group(key="YX:readers", kind="team", name="书屋小组", place=world.yx, by=SYSTEM, now=now)
+    keeper = add_person(name="周守书", place=world.yx, birth_year=1955, by=SYSTEM, now=now)
+    appoint_to_office(group=team, title="组长", person=keeper, starts_on=date(2020, 1, 1), by=SYSTEM, now=now)
+    city = stations.open_lending_station(
+        facility=facility("桂花图书室", world.gh), group=world.committee, by=SYSTEM, now=now
+    )
+    village = stations.open_lending_station(facility=facility("银杏书屋", world.yx), group=team, by=SYSTEM, now=now)
+    return Town(world, city, village, keeper, now)

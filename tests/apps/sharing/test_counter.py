@@ -1,0 +1,169 @@
+"""The lending line and the catalogue, as a keeper with a neighbour card uses them."""
+
+from __future__ import annotations
+
+import io
+import subprocess
+from typing import Any
+
+import pytest
+import zxingcpp
+from django.test import Client
+from django.urls import reverse
+from PIL import Image, ImageFilter
+
+from mulin.apps.sharing.desk import counter
+from mulin.apps.sharing.models import Copy, Item, Loan
+from mulin.apps.sharing.queries import scanning
+from mulin.core.access.models import Look
+from mulin.core.people.actions import record_departure
+from mulin.core.records import tasks
+from tests.apps.sharing.station_setup import DAY, Town, card, sound, with_card
+from tests.browsers import signed_in
+from tests.engines.typeset.pdf_text import text_of
+
+ISBN = "9787020002207"
+
+
+class Desk:
+    """Follows the line as a browser does."""
+
+    def __init__(self, client: Client) -> None:
+        self.client, self.path = client, "/desk/lend/"
+
+    def scan(self, code: str = "", **more: Any) -> str:
+        answer = self.client.post(self.path, {"code": code, **more}, follow=True)
+        self.path = answer.context["action"]
+        return answer.content.decode()
+
+
+def photographed(code: str, kind: str = "Code128") -> io.BytesIO:
+    symbol = zxingcpp.create_barcode(code, getattr(zxingcpp.BarcodeFormat, kind))
+    image = Image.fromarray(zxingcpp.write_barcode_to_image(symbol, scale=5))
+    file = io.BytesIO()
+    image.rotate(7, expand=True, fillcolor=255).filter(ImageFilter.GaussianBlur(1)).save(file, "JPEG")
+    file.seek(0)
+    file.name = "photo.jpg"
+    return file
+
+
+def out() -> dict[str, str]:
+    return dict(Loan.objects.filter(state="out").values_list("item__title", "person__name"))
+
+
+@pytest.fixture
+def desk(town: Town) -> Desk:
+    return Desk(with_card(town.keeper))
+
+
+def test_two_scans_lend_and_one_brings_back(town: Town, desk: Desk) -> None:
+    book, ladder = town.add("老街", town.village), town.add("梯子", town.village, kind="tool")
+    assert "借给王桂芳" in desk.scan(card(town.world.wang))
+    assert "借出：《老街》" in desk.scan(book.barcode)
+    assert "本来就在" in desk.scan(book.barcode)
+    assert "借给李志强" in desk.scan(card(town.world.li)), "a card where the book belongs"
+    desk.scan(ladder.barcode)
+    assert out() == {"老街": "王桂芳", "梯子": "李志强"}
+    desk.scan()
+    assert "归还：《老街》" in desk.scan(book.barcode)
+    assert "登记验收情况" in desk.scan(ladder.barcode)
+    assert "没有借出去" in desk.scan(book.barcode)
+    assert not out()
+    assert sound()
+
+
+def test_a_reader_who_left_the_counter_gets_nothing_more(town: Town, desk: Desk, monkeypatch: Any) -> None:
+    book = town.add("老街", town.village)
+    desk.scan(card(town.world.wang))
+    desk.scan("没这个人 9-999")
+    desk.scan(book.barcode)
+    desk.scan(card(town.world.wang))
+    monkeypatch.setattr(counter, "AT_THE_COUNTER", -DAY)
+    desk.scan(book.barcode)
+    assert not out()
+
+
+def test_without_a_card_a_keeper_needs_name_and_door_and_is_shown_no_door(town: Town, desk: Desk) -> None:
+    page = desk.scan("王桂芳")
+    assert "请写全名和门牌" in page
+    assert "借给王桂芳" not in page
+    page = desk.scan("王桂芳 ３－２０１")
+    assert "借给王桂芳" in page
+    assert "201" not in page.partition("<main")[2].partition("<form")[0]
+
+
+def test_a_whole_line_and_photos_do_the_same(town: Town, desk: Desk) -> None:
+    one, two, three = (
+        town.add(title, town.village, isbn=isbn) for title, isbn in (("甲", ""), ("乙", ""), ("丙", ISBN))
+    )
+    desk.scan(f"{card(town.world.wang)} {one.barcode}")
+    desk.scan(photo=photographed(two.barcode))
+    desk.scan(photo=photographed(three.item.isbn, "EAN13"))
+    assert set(out()) == {"甲", "乙", "丙"}
+
+
+def test_a_rule_names_its_reason_and_the_keeper_may_lend_all_the_same(town: Town, desk: Desk) -> None:
+    books = [town.add(f"书{n}", town.village) for n in range(6)]
+    desk.scan(card(town.world.wang))
+    page = desk.scan(" ".join(book.barcode for book in books))
+    assert "一次最多 5 件" in page
+    assert len(out()) == 5
+    desk.scan(copy=str(books[5].uuid), anyway="1")
+    assert Loan.objects.get(overruled=True).copy == books[5]
+
+
+def test_a_barcode_printed_twice_shows_both(town: Town, desk: Desk) -> None:
+    town.add("甲书", town.village, barcode="0001")
+    second = town.add("乙书", town.village, barcode="0001")
+    town.add("别处的书", barcode="0001")
+    desk.scan(card(town.world.wang))
+    page = desk.scan("0001")
+    assert ("甲书" in page, "乙书" in page, "别处的书" in page, out()) == (True, True, False, {})
+    desk.scan(copy=str(second.uuid))
+    assert set(out()) == {"乙书"}
+
+
+def test_a_known_isbn_is_one_more_copy_and_a_wrong_one_asks_five_fields(town: Town, desk: Desk) -> None:
+    path = reverse("sharing:add", args=[town.village.uuid])
+    assert desk.client.post(path, {"code": "7-02-000220-X"}).context["form"]["isbn"].value() == ISBN
+    said = {"title": "红楼梦", "year": "１９９６年", "call_number": "文学", "isbn": ISBN, "count": "1"}
+    desk.client.post(f"{path}?what=book", said)
+    desk.client.post(path, {"photo": photographed(ISBN, "EAN13")})
+    assert list(Copy.objects.values_list("item__year", "item__call_number")) == [(1996, "I")] * 2
+    wrong = desk.client.post(path, {"code": "9787020002208"})
+    assert "最后一位对不上" in wrong.content.decode()
+    assert not wrong.context["form"]["isbn"].value()
+    assert "这是一张邻里卡" in desk.client.post(path, {"code": card(town.world.wang)}).content.decode()
+    for asked in ("红楼", "978-7-02-000220-7"):
+        assert list(Client().get("/borrow/", {"q": asked}).context["page"]) == [Item.objects.get()]
+
+
+@pytest.mark.full
+def test_labels_can_be_scanned(town: Town, desk: Desk) -> None:
+    town.add("老街" * 30, town.village, count=2, call_number="I247.5/12")
+    path = reverse("sharing:sheet", args=[town.village.uuid, "labels"])
+    pdf = desk.client.get(path, {"since": "2020-01-01", "part": "1"}).content
+    page = subprocess.run(["pdftoppm", "-r", "200", "-H", "400", "-png"], input=pdf, capture_output=True, check=True)
+    assert set(scanning.read_barcodes_from_photo(page.stdout)) == set(Copy.objects.values_list("barcode", flat=True))
+
+
+def test_who_moved_away_is_on_the_list_and_on_no_page_of_her_neighbours(town: Town, desk: Desk) -> None:
+    wang, book = town.world.wang, town.add("老街", town.village)
+    town.lend(book, wang)
+    record_departure(person=wang, **town.how)
+    path = reverse("sharing:sheet", args=[town.village.uuid, "late"])
+    keepers = text_of(desk.client.get(path).content)
+    assert ("王桂芳" in keepers, wang.phone in keepers) == (True, False)
+    assert wang.phone in text_of(signed_in("yx-worker", "worker", town.world.yx).get(path).content)
+    assert list(Look.objects.order_by("pk").values_list("subject", "field")) == [
+        (wang.uuid, "loans"),
+        (wang.uuid, "phone"),
+    ]
+    assert [
+        task.text for task in tasks.list_open_tasks(town.world.stranger, now=town.now) if "sharing" in task.kind.name
+    ] == ["银杏书屋"]
+    neighbour = with_card(town.world.li)
+    assert "王桂芳" not in neighbour.get(reverse("sharing:item", args=[book.item.uuid])).content.decode()
+    for hidden in (path, "/desk/lend/", reverse("sharing:loan", args=[Loan.objects.get().uuid])):
+        assert neighbour.get(hidden).status_code == 404
+    assert desk.client.get(f"/desk/lend/?at={town.city.uuid}").status_code == 404

@@ -1,0 +1,282 @@
+"""Open days, reminders, and what a loan rests on. 1 March 2027 is a Monday."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+
+from mulin.apps.sharing.actions import cataloguing, lending, reservations, waiting_list
+from mulin.apps.sharing.models import Copy, Loan, Station
+from mulin.core.gate import SYSTEM
+from mulin.core.groups.actions import appoint_to_office, end_office
+from mulin.core.groups.models import Office
+from mulin.core.notifications.models import Notification
+from mulin.core.places.models import Facility
+from mulin.core.records import calendar, retention
+from mulin.core.records import tasks as records_tasks
+from mulin.project.tick import run_minute_tick
+from tests.apps.sharing.station_setup import Town, own, sound, stored
+from tests.boundary_values import refusal_of
+from tests.browsers import signed_in
+from tests.pending_notifications import ring, waiting_for
+
+TWICE_A_WEEK = "We,Sa 13:00-17:00; PH off"
+
+
+@pytest.fixture
+def town(town: Town) -> Town:
+    return town.at("2027-03-01 10:00")
+
+
+def set_facility(station: Station, **columns: object) -> None:
+    Facility.objects.filter(pk=station.facility_id).update(**columns)
+    station.facility.refresh_from_db()
+
+
+def hears(town: Town, person, when: str = "") -> list[str]:
+    run_minute_tick(town.at(when).now if when else town.now)
+    return ring(person, town.now)
+
+
+def tasks(town: Town) -> list[str]:
+    run_minute_tick(town.now)
+    return [task.text for task in records_tasks.list_open_tasks(town.world.clerk, now=town.now, only="sharing.setback")]
+
+
+def set_state(town: Town, copy: Copy, state: str) -> None:
+    cataloguing.update_copy(copy=copy, state=state, barcode=copy.barcode, **town.how)
+
+
+def test_what_is_lent_or_renewed_is_due_on_an_open_day(town: Town) -> None:
+    set_facility(town.city, hours=TWICE_A_WEEK)
+    town.at("2027-03-06 14:00")
+    book, ladder = (town.lend(town.add(kind, kind=kind), town.world.wang).loan for kind in ("book", "tool"))
+    assert (book.due_on, ladder.due_on) == (date(2027, 4, 7), date(2027, 3, 13))
+    assert lending.renew_loan(loan=ladder, **town.at("2027-03-11 10:00").how).due_on == date(2027, 3, 17)
+
+
+def test_a_thing_that_is_promised_to_the_next_is_due_on_an_open_day_before(town: Town) -> None:
+    set_facility(town.city, hours=TWICE_A_WEEK)
+    ladder = town.add("梯子", kind="tool")
+    town.promise(ladder, town.world.li, "2027-03-11")
+    assert town.at("2027-03-06 14:00").lend(ladder, town.world.wang).loan.due_on == date(2027, 3, 10)
+    assert tasks(town) == []
+
+
+def test_a_thing_wanted_on_a_shut_day_is_fetched_before_and_returned_after(town: Town) -> None:
+    set_facility(town.city, hours=TWICE_A_WEEK)
+    ladder, wang = town.add("梯子", kind="tool"), town.world.wang
+    assert "3月3日才能来拿" in refusal_of(town.reserve, ladder, wang, "2027-03-02")
+    (loan,) = town.promise(ladder, wang, "2027-03-09")
+    assert "请3月6日来拿，3月10日还" in ring(wang, town.now)[0]
+    assert [town.reserve(ladder, town.world.li, on)[0].state for on in ("2027-03-08", "2027-03-11")] == [
+        "missed",
+        "asked",
+    ]
+    lending.hand_over_reservation(loan=loan, copy=ladder, **town.at("2027-03-06 14:00").how)
+    assert (stored(loan).state, stored(loan).due_on) == ("out", date(2027, 3, 10))
+
+
+def test_the_holidays_form_names_the_loans_that_it_moves_before_and_after_saving(town: Town, time_machine) -> None:
+    time_machine.move_to(town.now)
+    set_facility(town.city, hours="Mo-Su 09:00-17:00; PH off")
+    out = [town.lend(town.add(title), town.world.wang).loan for title in ("老街", "渡口")]
+    client, due = signed_in("office-1", "office", town.world.street), out[0].due_on
+    typed = {"year": 2027, "days": f"{due}，放假，庙会", "source": "街道的通知"}
+    moved = "桂花图书室 3月30日 → 3月31日 × 2"
+    assert moved in client.post("/desk/calendar/", typed | {"trial": "on"}).text
+    assert due not in calendar.load_working_calendar().days
+    assert moved in client.post("/desk/calendar/", typed, follow=True).text
+    run_minute_tick(town.now)
+    assert [stored(loan).due_on for loan in out] == [date(2027, 3, 31)] * 2
+
+
+def test_new_hours_and_a_new_holiday_move_the_days_and_she_is_told(town: Town) -> None:
+    wang, li = town.world.wang, town.world.li
+    out = [town.lend(town.add(title), wang).loan for title in ("老街", "渡口")]
+    kept, (ladder,) = (
+        town.ask(town.add("河"), town.keeper),
+        town.promise(town.add("梯子", kind="tool"), li, "2027-03-09"),
+    )
+    ring(li, town.now)
+    set_facility(town.city, hours=TWICE_A_WEEK)
+    assert hears(town, wang) == ["您在桂花图书室借的2本书，原定的那天不开门，改到3月31日到期，请在那天关门以前还。"]
+    assert hears(town, town.keeper) == ["开门的日子有变。您等的书在桂花图书室留好了，请在3月13日以前来拿。"]
+    assert hears(town, li) == ["开门的日子有变。您在桂花图书室约的“梯子”，请3月6日来拿，3月10日还。"]
+    calendar.record_calendar_days(
+        year=2027, days=[calendar.EnteredDay(date(2027, 3, 31), works=False)], source="庙会", by=SYSTEM, now=town.now
+    )
+    assert "改到4月7日到期" in hears(town, wang)[0]  # the 3rd is a holiday too
+    assert [str(stored(loan).due_on) for loan in (*out, kept, ladder)] == [
+        "2027-04-07",
+        "2027-04-07",
+        "2027-03-13",
+        "2027-03-10",
+    ]
+    assert hears(town, wang) == []
+
+
+def test_she_is_warned_when_no_open_day_is_left_to_fetch_it(town: Town) -> None:
+    town.promise(town.add("梯子", kind="tool"), town.world.li, "2027-03-02")
+    set_facility(town.city, hours=TWICE_A_WEEK)
+    assert tasks(town) == ["梯子 · 交接那天借用点不开门"]
+    assert [text for text in hears(town, town.world.li) if "来拿" in text] == []
+
+
+def test_she_is_reminded_before_and_after_the_day_and_again_after_a_renewal(town: Town) -> None:
+    wang, book = town.world.wang, town.add("老街")
+    loan = town.lend(book, wang).loan
+    assert hears(town, wang, "2027-03-26 23:59") == []
+    assert hears(town, wang, "2027-03-27 00:00") == ["您在桂花图书室借的1本书，3月30日到期，请在那天关门以前还。"]
+    assert hears(town, wang, "2027-03-30 23:59") == []
+    lending.renew_loan(loan=loan, **town.how)
+    assert "4月28日到期，请" in hears(town, wang, "2027-04-25 09:00")[0]
+    assert "4月28日到期了，还没有还" in hears(town, wang, "2027-04-29 09:00")[0]
+    assert hears(town, wang, "2027-05-12 09:00") == []
+    run_minute_tick(town.at("2027-05-13 09:00").now)
+    assert len(waiting_for(wang, town.now)) == 1
+    town.back(book)
+    assert not Notification.objects.filter(done_at=None).exists()
+    retention.delete_expired_batch(retention.find_retention_category("sharing.borrowers"), now=town.after(days=31).now)
+    assert not Notification.objects.exists()
+
+
+def test_a_kept_book_waits_until_she_has_been_told(town: Town) -> None:
+    wang, book = town.world.wang, town.add("老街")
+    town.lend(book, town.world.li)
+    loan = town.ask(book, wang)
+    town.back(book)
+    assert hears(town, wang, "2027-04-12 09:00") == ["您等的书在桂花图书室留好了，请在4月22日以前来拿。"]
+    run_minute_tick(town.at("2027-04-22 23:59").now)
+    assert stored(loan).state == "ready"
+    assert "4月22日没有来拿，不再留了" in hears(town, wang, "2027-04-23 00:00")[0]
+    assert stored(loan).state == "dropped"
+
+
+def test_a_book_that_nobody_brought_to_her_door_stays_hers(town: Town) -> None:
+    wang, book = town.world.wang, town.add("老街")
+    loan = waiting_list.request_book(
+        item=book.item, person=wang, station=town.city, to_door=True, by=own(wang), now=town.now
+    )
+    assert tasks(town.at("2027-03-12 09:00")) == ["桂花图书室 · 还没有人送书上门"]
+    assert stored(loan).state == "ready"
+
+
+def test_her_book_comes_back_next_door(town: Town) -> None:
+    wang, book = town.world.wang, town.add("老街")
+    town.lend(book, town.world.li)
+    loan = town.ask(book, wang)
+    assert town.back(book, town.village).wanted_by == loan
+    assert "您等的书现在在银杏书屋" in ring(wang, town.now)[0]
+    assert tasks(town) == ["桂花图书室 · 书在别的借用点，需要送回"]
+    book.refresh_from_db()
+    assert town.lend(book, town.keeper).against == ["桂花图书室有读者在等这本书，请送回去。"]
+    assert town.back(book, town.city).kept_for == loan
+    assert hears(town, wang) == ["您等的书在桂花图书室留好了，请在3月11日以前来拿。"]
+    assert (tasks(town), sound()) == ([], True)
+
+
+def test_who_waits_for_a_book_hears_that_it_is_late_and_then_that_it_is_lost(town: Town) -> None:
+    wang, book = town.world.wang, town.add("老街")
+    out = town.lend(book, town.world.li).loan
+    town.ask(book, wang)
+    assert hears(town, wang, "2027-04-02 09:00") == []
+    assert "上一位过了日子还没有还" in hears(town, wang, "2027-04-03 09:00")[0]
+    lending.mark_loan_lost(loan=out, **town.how)
+    assert "眼下借不到" in ring(wang, town.now)[0]
+    assert tasks(town) == ["桂花图书室 · 已损坏、遗失或剔除"]
+
+
+def test_of_two_ladders_one_breaks_and_who_asked_last_is_warned_until_it_is_mended(town: Town) -> None:
+    wang, li, ladder = town.world.wang, town.world.li, town.add("梯子", kind="tool", count=2)
+    for person in (wang, li):
+        town.after(minutes=1).promise(ladder, person, "2027-03-09", weeks=3)
+        ring(person, town.now)
+    set_state(town, ladder, "broken")
+    assert [len(hears(town, person)) for person in (wang, li, li)] == [0, 1, 0]
+    set_state(town, ladder, "kept")
+    assert ring(li, town.now) == ["给您留的“梯子”可以借了，照约好的日子来。"]
+
+
+def test_the_borrower_before_her_is_late(town: Town) -> None:
+    li, ladder = town.world.li, town.add("梯子", kind="tool")
+    town.lend(ladder, town.world.wang)
+    town.promise(ladder, li, "2027-03-15")
+    ring(li, town.now)
+    assert hears(town, li, "2027-03-10 09:00") == []
+    assert "3月15日给您留的“梯子”现在不在桂花图书室" in hears(town, li, "2027-03-11 09:00")[0]
+    assert tasks(town) == ["梯子 · 上一位借用人还没有归还"]
+    town.back(ladder)
+    assert ring(li, town.now) == ["给您留的“梯子”可以借了，照约好的日子来。"]
+
+
+def test_a_keeper_sees_who_is_next_before_she_extends_a_loan_over_her_day(town: Town) -> None:
+    li, ladder = town.world.li, town.add("梯子", kind="tool")
+    loan = town.lend(ladder, town.world.wang).loan
+    town.promise(ladder, li, "2027-03-08")
+    ring(li, town.now)
+    client = signed_in("office-1", "office", town.world.street)
+    assert "相关的安排（1）" in client.get(f"/desk/lend/loan/{loan.uuid}/?do=renew").text
+    lending.renew_loan(loan=loan, anyway=True, **town.at("2027-03-05 10:00").how)
+    assert "先别白跑" in ring(li, town.now)[0]
+
+
+def test_a_closed_station_warns_its_borrowers_and_keeps_their_turns(town: Town) -> None:
+    wang, li = town.world.wang, town.world.li
+    town.lend(town.add("老街"), wang)
+    kept = town.ask(book := town.add("渡口"), li)
+    set_facility(town.city, ends_on=date(2027, 2, 28))
+    assert "已经停用了" in refusal_of(town.ask, book, town.keeper)
+    assert tasks(town) == ["桂花图书室 · 借用点已停用"]
+    assert [len(hears(town, person)) for person in (wang, li)] == [1, 1]
+    assert hears(town, wang, "2027-04-12 09:00") == hears(town, li) == []
+    set_facility(town.city, ends_on=None)
+    assert hears(town, li) == [
+        "您等的书在桂花图书室留好了，请在4月22日以前来拿。",
+        "桂花图书室照常开了，可以去借、去还。",
+    ]
+    assert stored(kept).state == "ready"
+
+
+def test_a_station_whose_last_keeper_steps_down(town: Town) -> None:
+    town.lend(town.add("老街", town.village), town.world.wang)
+    end_office(office=Office.objects.get(person=town.keeper), by=SYSTEM, now=town.now)
+    assert tasks(town) == ["银杏书屋 · 借用点没有管理员"]
+    assert "没有人值守" in hears(town, town.world.wang)[0]
+    appoint_to_office(
+        group=town.village.group,
+        title="组员",
+        person=town.world.li,
+        starts_on=date(2027, 3, 1),
+        by=SYSTEM,
+        now=town.now,
+    )
+    assert (tasks(town), hears(town, town.world.wang)) == ([], ["银杏书屋照常开了，可以去借、去还。"])
+
+
+def test_a_weekly_taker_loses_her_room_only_after_she_was_asked(town: Town) -> None:
+    wang = town.world.wang
+    town.promise(town.add_room("活动室"), wang, "2027-03-06", hours=(14, 16), weeks=30)
+    ring(wang, town.now)
+    run_minute_tick(town.at("2027-05-17 09:00").now)
+    assert "请在7月19日以前告诉桂花图书室" in hears(town, wang, "2027-07-05 09:00")[0]
+    assert not Loan.objects.filter(why="silent").exists()
+    run_minute_tick(town.at("2027-07-20 00:00").now)
+    assert Loan.objects.filter(why="silent").count() == 10
+
+
+def test_the_dates_of_a_room_that_was_closed_by_mistake_are_asked_for_again(town: Town) -> None:
+    wang, hall = town.world.wang, town.add_room("活动室")
+    rows = town.promise(hall, wang, "2027-03-06", hours=(14, 16), weeks=2)
+    ring(wang, town.now)
+    Facility.objects.filter(name="活动室").update(ends_on=date(2027, 2, 28))
+    assert "已经不开了" in hears(town, wang)[0]
+    Facility.objects.filter(name="活动室").update(ends_on=None)
+    assert "“活动室”又能用了" in hears(town, wang, "2027-03-08 09:00")[0]
+    assert ([stored(loan).state for loan in rows], hears(town, wang)) == (["missed", "asked"], [])
+
+
+def test_a_request_is_not_agreed_to_once_its_hours_are_over(town: Town) -> None:
+    (loan,) = town.reserve(town.add_room("活动室"), town.world.wang, "2027-03-01", hours=(14, 16))
+    assert "已经过了" in refusal_of(reservations.approve_reservation, loan=loan, **town.at("2027-03-01 16:00").how)

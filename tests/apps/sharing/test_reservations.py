@@ -1,0 +1,227 @@
+"""Asking for tools, vehicles and rooms by the day: limits, whose turn it is, and weekly takers."""
+
+from __future__ import annotations
+
+from datetime import time
+
+import pytest
+
+from mulin.apps.sharing.actions import request_expiry, reservations, waiting_list
+from mulin.apps.sharing.actions.reservations import RequestedPeriod
+from mulin.apps.sharing.models import Loan, Turn
+from mulin.apps.sharing.queries import loans
+from mulin.core.notifications.models import Notification
+from mulin.core.places.models import Facility
+from tests.apps.sharing.station_setup import Town, stored
+from tests.boundary_values import day, moment, refusal_of
+from tests.pending_notifications import ring_everybody
+
+BACKWARDS = "结束比开始还早，请核对时间。"
+WEEKS = "每周一次，最多连着约 52 周。"
+
+
+@pytest.fixture
+def town(town: Town) -> Town:
+    return town.at("2027-03-01 07:00")
+
+
+@pytest.mark.parametrize(
+    ("first", "last", "hours", "weeks", "refusal"),
+    [
+        ("2027-02-28", "2027-03-01", (), 1, "这一天已经过了，请核对日子。"),
+        ("2027-03-01", "2027-03-01", (), 1, ""),
+        ("2028-03-01", "2028-03-01", (), 1, ""),
+        ("2028-03-01", "2028-03-02", (), 1, "最远只能约到一年以后，请核对年份。"),
+        ("2027-03-03", "2027-03-02", (), 1, BACKWARDS),
+        ("2027-03-02", "2027-03-02", ("09:00", "09:00"), 1, BACKWARDS),
+        ("2027-03-02", "2027-03-03", ("20:00", "08:00"), 1, ""),
+        ("2027-03-01", "2027-03-01", ("06:00", "07:00"), 1, "这个钟点已经过了，请核对时间。"),
+        ("2027-03-01", "2027-03-01", ("06:00", "07:01"), 1, ""),
+        ("2027-03-02", "2027-03-02", (), 0, WEEKS),
+        ("2027-03-02", "2027-03-02", (), 52, ""),
+        ("2027-03-02", "2027-03-02", (), 53, WEEKS),
+        ("2027-03-02", "2027-03-07", (), 2, ""),
+        ("2027-03-02", "2027-03-08", (), 2, "每周一次的，一次要短于一周。"),
+        ("2027-03-02", "2027-03-08", (), 1, ""),
+    ],
+)
+def test_what_can_be_wished(first: str, last: str, hours: tuple[str, ...], weeks: int, refusal: str) -> None:
+    wish = RequestedPeriod(day(first), day(last), *map(time.fromisoformat, hours), weeks=weeks)
+    assert refusal_of(wish.list_spans, moment("2027-03-01 07:00")) == refusal
+
+
+def test_a_wish_covers_whole_days_or_its_hours_every_seven_days() -> None:
+    now, first = moment("2027-03-01 07:00"), day("2027-03-02")
+    assert RequestedPeriod(first, day("2027-03-03")).list_spans(now) == [(moment("2027-03-02"), moment("2027-03-04"))]
+    assert RequestedPeriod(first, first, time(14), time(16), weeks=3).list_spans(now) == [
+        (moment("2027-03-02 14:00"), moment("2027-03-02 16:00")),
+        (moment("2027-03-09 14:00"), moment("2027-03-09 16:00")),
+        (moment("2027-03-16 14:00"), moment("2027-03-16 16:00")),
+    ]
+
+
+def test_a_tool_is_reserved_for_at_most_seven_days_both_ends_counted(town: Town) -> None:
+    ladder, wang = town.add("梯子", kind="tool"), town.world.wang
+    assert "一次最多借 7 天" in refusal_of(town.reserve, ladder, wang, "2027-03-10", "2027-03-17")
+    (loan,) = town.reserve(ladder, wang, "2027-03-10", "2027-03-16")
+    assert (loan.due_on, loan.ends_at, loan.overruled) == (day("2027-03-16"), moment("2027-03-17"), False)
+    assert refusal_of(town.reserve, ladder, wang, "2027-03-10", "2027-03-16") == "这个时间已经约过了。"
+    long = {
+        "item": ladder.item,
+        "person": wang,
+        "wish": RequestedPeriod(day("2027-04-10"), day("2027-04-17")),
+        **town.how,
+    }
+    assert "一次最多借 7 天" in refusal_of(reservations.reserve_item, **long)
+    assert reservations.reserve_item(anyway=True, **long)[0].overruled
+
+
+def test_three_requests_for_tools_are_open_at_once_and_a_weekly_one_counts_once(town: Town) -> None:
+    ladder, wang = town.add("梯子", kind="tool"), town.world.wang
+    town.reserve(town.add("三轮车", kind="vehicle"), wang, "2027-03-02")
+    town.reserve(ladder, town.world.li, "2027-03-02")
+    weekly = town.reserve(ladder, wang, "2027-03-02", weeks=4)
+    assert [refusal_of(town.reserve, ladder, wang, on) for on in ("2027-03-03", "2027-03-04")] == ["", ""]
+    assert "已经有 3 件，一次最多 3 件" in refusal_of(town.reserve, ladder, wang, "2027-03-05")
+    waiting_list.cancel_loan_request(loan=weekly[1], **town.how)
+    assert [stored(loan).state for loan in weekly] == ["asked", "dropped", "asked", "asked"]
+    waiting_list.cancel_loan_request(loan=weekly[0], whole=True, **town.how)
+    assert refusal_of(town.reserve, ladder, wang, "2027-03-05") == ""
+
+
+def test_a_day_is_missed_once_the_last_copy_is_promised_and_counts_once(town: Town) -> None:
+    ladder, wang = town.add("梯子", kind="tool", count=2), town.world.wang
+    for person in (town.keeper, town.world.li):
+        assert town.promise(ladder, person, "2027-03-10", "2027-03-11")[0].state == "ready"
+    days = ("2027-03-09", "2027-03-10", "2027-03-11", "2027-03-11", "2027-03-12")
+    assert [town.reserve(ladder, wang, on)[0].state for on in days] == ["asked", "missed", "missed", "missed", "asked"]
+    assert Loan.objects.filter(state="missed", why="taken", closed_at=town.now).count() == 2
+
+
+def test_a_room_is_taken_to_the_minute(town: Town) -> None:
+    hall = town.add_room("礼堂")
+    town.promise(hall, town.world.wang, "2027-03-02", hours=(14, 16))
+    town.reserve(hall, town.world.li, "2027-03-02", hours=(9, 20))
+    town.reserve(hall, town.keeper, "2027-03-02", hours=(9, 14))
+    times = (("09:00", "14:00"), ("09:00", "14:01"), ("15:59", "18:00"), ("16:00", "18:00"))
+    found = [
+        loans.list_room_loan_bookings([hall.item.facility_id], *(moment(f"2027-03-02 {at}") for at in pair))
+        for pair in times
+    ]
+    assert list(map(len, found)) == [0, 1, 1, 0]
+
+
+def test_a_room_is_lent_up_to_its_last_day(town: Town) -> None:
+    hall, wang = town.add_room("礼堂"), town.world.wang
+    Facility.objects.filter(name="礼堂").update(ends_on=day("2027-03-09"))
+    assert "不开了" in refusal_of(town.reserve, hall, wang, "2027-03-03", weeks=2)
+    rows = town.promise(hall, wang, "2027-03-02", weeks=2)
+    request_expiry.expire_loan_requests(now=town.now)
+    assert [stored(loan).state for loan in rows] == ["ready", "ready"]
+    Facility.objects.filter(name="礼堂").update(ends_on=day("2027-03-08"))
+    request_expiry.expire_loan_requests(now=town.now)
+    assert [stored(loan).state for loan in rows] == ["ready", "missed"]
+    Facility.objects.filter(name="礼堂").update(ends_on=day("2027-03-02"))
+    request_expiry.expire_loan_requests(now=moment("2027-03-03"))
+    assert stored(rows[0]).state == "back"
+
+
+def test_of_equals_the_earlier_request_goes_first(town: Town) -> None:
+    ladder = town.add("梯子", kind="tool")
+    (later,) = town.at("2027-03-01 09:01").reserve(ladder, town.world.wang, "2027-03-10")
+    (earlier,) = town.at("2027-03-01 09:00").reserve(ladder, town.world.li, "2027-03-10")
+    (next_day,) = town.reserve(ladder, town.keeper, "2027-03-11")
+    assert reservations.approve_reservation(loan=later, **town.how) == reservations.ApprovalResult([], [], [later])
+    assert reservations.approve_reservation(loan=earlier, **town.how) == reservations.ApprovalResult([earlier], [], [])
+    assert [(stored(loan).state, stored(loan).why) for loan in (later, next_day)] == [
+        ("missed", "earlier"),
+        ("asked", ""),
+    ]
+
+
+def test_of_three_who_want_two_ladders_only_the_last_is_behind(town: Town) -> None:
+    ladder, people = town.add("梯子", kind="tool", count=2), (town.world.wang, town.world.li, town.keeper)
+    Turn.objects.create(item=ladder.item, person=people[0], year=2027)
+    last, first, second = (town.reserve(ladder, person, "2027-03-10")[0] for person in people)
+    assert reservations.approve_reservation(loan=last, **town.how).behind == [last]
+    assert reservations.approve_reservation(loan=second, **town.how).given == [second]
+    assert stored(last).state == "asked"
+    assert reservations.approve_reservation(loan=first, **town.how).given == [first]
+    assert (stored(last).state, stored(last).why) == ("missed", "turn")
+
+
+def test_turns_are_what_a_taker_had_or_was_promised_in_that_year(town: Town) -> None:
+    ladder, wang, li = town.add("梯子", kind="tool"), town.world.wang, town.world.li
+    for state in Loan.State.values:
+        town.record(ladder, person=wang, state=state, starts_at=moment("2027-06-01"))
+    for when in ("2026-12-31 23:59", "2027-01-01 00:00", "2027-12-31 23:59", "2028-01-01 00:00"):
+        town.record(ladder, person=li, starts_at=moment(when))
+    town.record(ladder, person=li, group=town.world.committee, starts_at=moment("2027-06-01"))
+    Turn.objects.bulk_create(Turn(item=ladder.item, person=li, year=year) for year in (2026, 2027))
+    assert loans.count_turns(ladder.item, 2027) == {
+        ("person", wang.pk): 4,
+        ("person", li.pk): 3,
+        ("group", town.world.committee.pk): 1,
+    }
+
+
+def test_a_request_ends_the_day_after_its_last_day(town: Town) -> None:
+    wang = town.world.wang
+    rows = [
+        *town.reserve(town.add("电钻", kind="tool"), wang, "2027-03-02"),
+        *town.promise(town.add("梯子", kind="tool"), wang, "2027-03-02"),
+        *town.promise(town.add_room("礼堂"), wang, "2027-03-02", hours=(14, 16)),
+    ]
+    request_expiry.expire_loan_requests(now=moment("2027-03-02 23:59"))
+    assert [(stored(loan).state, stored(loan).confirm_by) for loan in rows] == [
+        ("asked", None),
+        ("ready", None),
+        ("ready", None),
+    ]
+    request_expiry.expire_loan_requests(now=moment("2027-03-03 00:00"))
+    assert [(stored(loan).state, stored(loan).why, stored(loan).out_at) for loan in rows] == [
+        ("missed", "lapsed", None),
+        ("dropped", "lapsed", None),
+        ("back", "", moment("2027-03-02 14:00")),
+    ]
+
+
+def test_a_request_is_to_be_answered_the_next_day_and_its_dates_count_once(town: Town) -> None:
+    ladder, book = town.add("梯子", kind="tool"), town.add("老街")
+    town.at("2027-02-20 10:00").lend(book, town.keeper)
+    town.ask(book, town.world.wang)
+    town.at("2027-03-01 07:00").reserve(ladder, town.world.wang, "2027-03-10", weeks=3)
+    town.at("2027-03-04 07:00").reserve(ladder, town.world.li, "2027-03-11")
+    assert town.due_days("sharing.asked") == ["2027-03-02"]
+    sizes = {name: size for name, _title, size in loans.count_loans_per_tab(town.city, day("2027-03-04"))}
+    assert sizes == {"asked": 2, "held": 0, "late": 0, "agreed": 0, "waiting": 1, "out": 1}
+    assert [count for _loan, count in loans.collapse_loan_series(loans.list_open_loans(ladder.item))] == [3, 1]
+
+
+def count_reminders(when: str) -> int:
+    request_expiry.expire_loan_requests(now=moment(when))
+    return Notification.objects.filter(text__contains="您还来吗").count()
+
+
+def test_a_weekly_taker_has_91_days_to_confirm_and_is_reminded_14_days_before(town: Town) -> None:
+    rows = town.promise(town.add_room("礼堂"), town.world.wang, "2027-05-31", weeks=3)
+    assert {stored(loan).confirm_by for loan in rows} == {day("2027-05-31")}
+    assert [count_reminders(when) for when in ("2027-05-16 23:59", "2027-05-17 00:00")] == [0, 1]
+    ring_everybody(moment("2027-05-17 09:00"))
+    assert count_reminders("2027-05-31 23:59") == 1
+    assert [stored(loan).state for loan in rows] == ["ready"] * 3
+    request_expiry.expire_loan_requests(now=moment("2027-06-01 00:00"))
+    assert [(stored(loan).state, stored(loan).why) for loan in rows] == [("back", ""), *[("dropped", "silent")] * 2]
+
+
+def test_confirming_gives_91_days_from_that_day(town: Town) -> None:
+    rows = town.promise(town.add_room("礼堂"), town.world.wang, "2027-09-01", weeks=2)
+    request_expiry.expire_loan_requests(now=moment("2027-05-17"))
+    assert reservations.confirm_weekly_reservation(loan=rows[0], **town.at("2027-05-20 00:30").how) == day("2027-08-19")
+    assert set(Loan.objects.values_list("confirm_by", "reminded")) == {(day("2027-08-19"), False)}
+
+
+def test_a_late_reminder_still_leaves_14_days(town: Town) -> None:
+    town.promise(town.add_room("礼堂"), town.world.wang, "2027-09-01", weeks=2)
+    assert count_reminders("2027-06-10 10:00") == 1
+    assert set(Loan.objects.values_list("state", "confirm_by")) == {("ready", day("2027-06-24"))}

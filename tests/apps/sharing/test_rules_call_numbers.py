@@ -1,0 +1,49 @@
+"""Call numbers, and the order in which books stand."""
+
+from __future__ import annotations
+
+from mulin.apps.sharing.rules import call_numbers
+from mulin.apps.sharing.rules.call_numbers import compute_shelf_key, parse_call_number
+from tests.boundary_values import refusal_of
+
+
+def test_call_numbers_are_kept_in_one_form() -> None:
+    call_numbers._map_class_names_to_letters.cache_clear()
+    read = {
+        " ": "",
+        "ｉ247.5 ／ 12": "I247.5/12",
+        "TP311 8": "TP311/8",
+        "K825 1 2": "K825/12",
+        "r": "R",
+        "医药": "R",
+        "医药、卫生": "R",
+        "卫生 类": "R",
+        "I 文学": "I",
+        "I类": "I",
+    }
+    assert {text: parse_call_number(text) for text in read} == read
+
+
+def test_there_are_22_main_classes() -> None:
+    assert [letter for letter in "ABCDEFGHIJKLMNOPQRSTUVWXYZ" if refusal_of(parse_call_number, f"{letter}1")] == list(
+        "LMWY"
+    )
+
+
+def test_a_call_number_has_at_most_forty_signs() -> None:
+    longest = "I" + "2" * 39
+    assert parse_call_number(longest) == longest
+    for text, shown in ((longest + "2", longest), ("I小说", "I小说"), ("247.5", "247.5")):
+        said = f"看不出“{shown}”是哪一类。请写中图法的字母或者索书号，像 I 或者 I247.5/12；也可以空着。"
+        assert refusal_of(parse_call_number, text) == said
+
+
+def test_books_stand_by_class_sign_by_sign_and_then_by_the_value_of_their_number() -> None:
+    shelf = ["H", "I", "I-49", "I2/3/9", "I2/3/10", "I247.5", "I247.5/9", "I247.5/12", "I247.57", "I25", "T1", "TP3"]
+    keys = [compute_shelf_key(call) for call in shelf]
+    assert sorted(set(keys)) == keys
+
+
+def test_shelf_keys_stay_as_they_are_stored() -> None:
+    assert [compute_shelf_key(call) for call in ("", "I", "I2.5/12")] == ["", "41", "411821001616161718"]
+    assert len(compute_shelf_key("I/" + "1A" * 19)) == 160

@@ -1,0 +1,187 @@
+"""Tools, vehicles and rooms by the day; skills."""
+
+from __future__ import annotations
+
+from datetime import datetime, time
+from typing import Any
+
+import pytest
+from django.test import Client
+from django.urls import reverse
+
+from mulin.apps.sharing.actions import lending, request_expiry, reservations, waiting_list
+from mulin.apps.sharing.actions.reservations import RequestedPeriod
+from mulin.apps.sharing.models import Copy, Loan
+from mulin.apps.timebank.models import Help, Skill
+from mulin.core.meetings import actions as meetings
+from mulin.core.notifications.models import Notification
+from mulin.core.people.models import Person
+from mulin.core.places.models import Facility
+from mulin.core.records.days import ZONE, to_local_date
+from mulin.core.refusals import Refusal
+from tests.apps.sharing.station_setup import DAY, Town, card, facility, own, sound, with_card
+from tests.browsers import signed_in
+from tests.pending_notifications import ring_everybody
+from tests.world import photo
+
+
+def want(town: Town, copy: Copy, person: Person, days: int, *hours: int, weeks: int = 1) -> list[Loan]:
+    day = to_local_date(town.now) + days * DAY
+    wish = RequestedPeriod(day, day, *map(time, hours), weeks=weeks)
+    return reservations.reserve_item(item=copy.item, person=person, wish=wish, by=own(person), now=town.now)
+
+
+def agree(town: Town, rows: list[Loan]) -> reservations.ApprovalResult:
+    return reservations.approve_reservation(loan=rows[0], **town.how)
+
+
+def hall(town: Town) -> Copy:
+    return town.add("礼堂", kind="room", facility=facility("礼堂", town.world.gh, "activity"))
+
+
+def meet(town: Town, days: int, hour: int) -> None:
+    number = meetings.create_meeting(kind="talk", title="停车", place=town.world.gh, **town.how).thread.number
+    starts = datetime.combine(to_local_date(town.now) + days * DAY, time(hour), ZONE)
+    meetings.call_meeting(number=number, starts_at=starts, room="礼堂", **town.how)
+
+
+def test_a_meeting_a_choir_and_a_wedding_never_share_the_room(town: Town) -> None:
+    room = hall(town)
+    meet(town, 10, 15)
+    choir = want(town, room, town.world.wang, 3, 14, 16, weeks=4)
+    assert [(one.state, "停车" in one.answer) for one in choir[:2]] == [("asked", False), ("missed", True)]
+    meet(town, 17, 13)
+    done = agree(town, choir)
+    assert (len(done.given), len(done.taken)) == (2, 1)
+    assert [one.state for one in want(town, room, town.world.li, 3)] == ["missed"]
+    assert agree(town, want(town, room, town.world.li, 3, 16, 21)).given
+    with pytest.raises(Refusal, match="邻居借用"):
+        meet(town, 3, 19)
+    assert sound()
+    Loan.objects.filter(state="missed").update(state="ready")
+    assert not sound()
+
+
+def test_who_had_it_less_this_year_gets_it_and_the_page_says_so(town: Town) -> None:
+    ladder, wang, li = town.add("梯子", kind="tool"), town.world.wang, town.world.li
+    town.lend(ladder, wang)
+    town.back(ladder)
+    hers, his = want(town, ladder, wang, 2), want(town.after(minutes=5), ladder, li, 2)
+    page = signed_in("gh-worker", "worker", town.world.gh).get(reverse("sharing:loan", args=[hers[0].uuid]))
+    assert [(loan.person, turns) for loan, turns in page.context["rivals"]] == [(li, 0), (wang, 1)]
+    assert agree(town, hers).behind == hers
+    assert agree(town, his).given == his
+    assert "今年借得少的先借" in with_card(wang).get("/borrow/mine/").content.decode()
+    assert "今年借得少的先借" in Notification.objects.get(person=wang).text
+
+
+def test_two_ladders_serve_two_and_a_promised_day_shortens_a_loan_at_the_desk(town: Town) -> None:
+    ladder = town.add("梯子", kind="tool", count=2)
+    asked = [want(town, ladder, person, 3) for person in (town.world.wang, town.world.li)]
+    assert all(agree(town, rows).given for rows in reversed(asked))
+    assert town.lend(ladder, town.keeper).loan.due_on == to_local_date(town.now) + 2 * DAY
+
+
+def test_a_weekly_taker_says_each_quarter_that_she_still_comes(town: Town) -> None:
+    rows = want(town, hall(town), town.world.wang, 1, 9, 11, weeks=40)
+    agree(town, rows)
+    request_expiry.expire_loan_requests(now=town.after(days=80).now)
+    assert Notification.objects.filter(text__contains="您还来吗").count() == 1
+    reservations.confirm_weekly_reservation(loan=rows[-1], by=own(town.world.wang), now=town.now)
+    for days in (15, 65):
+        request_expiry.expire_loan_requests(now=town.after(days=days).now)
+        assert not Loan.objects.filter(state="dropped").exists()
+    ring_everybody(town.now)
+    request_expiry.expire_loan_requests(now=town.after(days=15).now)
+    assert set(Loan.objects.values_list("state", "why")) == {("back", ""), ("dropped", "silent")}
+
+
+def test_a_child_gets_no_tricycle_and_no_keeper_answers_his_own_request(town: Town) -> None:
+    tricycle, child = town.add("电动三轮车", town.village, kind="vehicle"), town.person("小满", town.now.year - 15)
+    with pytest.raises(Refusal, match="要满 18 岁"):
+        want(town, tricycle, child, 1)
+    assert town.lend(tricycle, child, anyway=True).firm
+    his, hers = want(town, tricycle, town.keeper, 1), want(town, tricycle, town.world.wang, 1)
+    how: dict[str, Any] = {"by": own(town.keeper), "now": town.now}
+    with pytest.raises(Refusal, match="您自己"):
+        reservations.approve_reservation(loan=his[0], **how)
+    with pytest.raises(Refusal, match="您自己"):
+        reservations.decline_reservation(loan=hers[0], answer="不行", **how)
+
+
+def test_handed_over_and_taken_back_broken_with_a_photo(town: Town) -> None:
+    drill = town.add("电钻", town.village, kind="tool")
+    (loan,) = agree(town, want(town, drill, town.world.wang, 1)).given
+    lending.hand_over_reservation(loan=loan, copy=drill, look="少一个钻头", **town.how)
+    lending.record_return_condition(loan=loan, look="线断了", photo=photo(), broken=True, **town.after(days=1).how)
+    assert Loan.objects.values_list("state", "look_out", "look_back").get() == ("back", "少一个钻头", "线断了")
+    assert town.lend(drill, town.world.li).against == ["登记着坏了，还没有修好。"]
+    path = reverse("sharing:photo", args=[loan.uuid])
+    assert [with_card(one).get(path).status_code for one in (town.keeper, town.world.li)] == [200, 404]
+    assert sound()
+
+
+def test_a_skill_is_shown_with_her_yes_and_wanted_as_ordinary_help(town: Town) -> None:
+    his, said = with_card(town.keeper), {"key": "a", "called": "老周", "service": "repairs", "words": "修收音机"}
+    assert his.post("/hours/skills/", said).status_code == 422
+    assert his.post("/hours/skills/", said | {"agreed": "on", "words": "打１３８００００１２３４"}).status_code == 422
+    his.post("/hours/skills/", said | {"agreed": "on"})
+    page = Client().get("/hours/skills/").content.decode()
+    assert ("修收音机" in page, "周守书" in page) == (True, False)
+    path, hers = reverse("timebank:skill", args=[Skill.objects.get().uuid]), with_card(town.world.wang)
+    for key in "bc":
+        hers.post(path, {"key": key})
+    assert Help.objects.values_list("state", "helper", "served").get() == ("asked", town.keeper.pk, town.world.wang.pk)
+    assert [client.post(path, {"withdraw": "1"}).status_code for client in (hers, his)] == [404, 302]
+
+
+def test_a_worker_asks_for_her_own_residents_at_any_station(town: Town) -> None:
+    path = reverse("sharing:item", args=[town.add("石臼", town.village, kind="tool").item.uuid])
+    desk, day = signed_in("gh-worker", "worker", town.world.gh), to_local_date(town.now) + DAY
+    sent = [desk.post(path, {"reader": who, "first": day}) for who in ("王桂芳", card(town.keeper))]
+    assert [answer.status_code for answer in sent] == [302, 422]
+    assert Loan.objects.get().person == town.world.wang
+
+
+def told(person: Person) -> str:
+    return Notification.objects.filter(person=person).latest("pk").text
+
+
+def test_she_is_told_when_what_was_kept_for_her_goes_to_another(town: Town) -> None:
+    book, ladder, wang = town.add("老街"), town.add("梯子", kind="tool"), town.world.wang
+    waiting_list.request_book(item=book.item, person=wang, station=town.city, by=own(wang), now=town.now)
+    agree(town, want(town, ladder, wang, 0))
+    for copy, thing in ((book, "图书"), (ladder, "“梯子”")):
+        assert town.lend(copy, town.world.li, anyway=True).loan
+        assert f"给您留的{thing}现在不在" in told(wang)
+
+
+def test_a_keeper_cancels_no_rival_of_his_own_and_none_unheard(town: Town) -> None:
+    ladder, wang = town.add("梯子", town.village, kind="tool"), town.world.wang
+    (hers,), (his,) = (want(town, ladder, person, 2) for person in (wang, town.keeper))
+    how = {"by": own(town.keeper), "now": town.now}
+    with pytest.raises(Refusal, match="您自己也要借"):
+        waiting_list.cancel_loan_request(loan=hers, **how)
+    for loan in (his, hers):
+        waiting_list.cancel_loan_request(loan=loan, **how)
+    assert "取消了" in told(wang)
+    assert not Notification.objects.filter(person=town.keeper).exists()
+
+
+def test_a_room_that_closed_is_not_lent_and_its_takers_are_told(town: Town) -> None:
+    room, wang = hall(town), town.world.wang
+    agree(town, want(town, room, wang, 1, 9, 11, weeks=3))
+    Facility.objects.filter(name="礼堂").update(ends_on=to_local_date(town.now) + DAY)
+    with pytest.raises(Refusal, match="不开了"):
+        want(town, room, town.world.li, 2)
+    request_expiry.expire_loan_requests(now=town.now)
+    assert list(Loan.objects.order_by("starts_at").values_list("state", flat=True)) == ["ready", "missed", "missed"]
+    assert "不开了" in told(wang)
+
+
+def test_who_writes_a_promised_thing_off_is_led_to_its_takers(town: Town) -> None:
+    ladder = town.add("梯子", kind="tool")
+    agree(town, want(town, ladder, town.world.wang, 2))
+    sent, desk = {"do": "copy", "copy": ladder.uuid, "state": "broken"}, signed_in("gh-worker", "worker", town.world.gh)
+    page = desk.post(reverse("sharing:edit", args=[ladder.item.uuid]), sent, follow=True).text
+    assert ("后面还有人约好了" in page, "王桂芳" in page) == (True, True)

@@ -1,0 +1,124 @@
+"""Waiting for a book: the order of the queue, and how long a request or a kept copy lasts."""
+
+from __future__ import annotations
+
+import pytest
+
+from mulin.apps.sharing.actions import request_expiry, waiting_list
+from mulin.apps.sharing.models import Loan
+from mulin.apps.sharing.queries import loans
+from mulin.core.events import PersonStayed
+from mulin.core.notifications.models import Notification
+from mulin.core.people.models import Person
+from tests.apps.sharing.station_setup import Town, stored
+from tests.boundary_values import day, moment, refusal_of
+
+
+@pytest.fixture
+def town(town: Town) -> Town:
+    return town.at("2027-03-01 00:30")
+
+
+def standing(loan: Loan) -> tuple[str, str]:
+    row = stored(loan)
+    return row.state, str(row.due_on)
+
+
+def test_a_free_copy_is_kept_for_ten_days_and_then_for_the_next_reader(town: Town) -> None:
+    book = town.add("老街")
+    first, second = town.ask(book, town.world.wang), town.ask(book, town.world.li)
+    request_expiry.expire_loan_requests(now=moment("2027-03-11 23:59"))
+    assert [standing(first), standing(second)] == [("ready", "2027-03-11"), ("asked", "2027-05-30")]
+    request_expiry.expire_loan_requests(now=moment("2027-03-12 00:00"))
+    assert [standing(first), standing(second)] == [("dropped", "2027-03-11"), ("ready", "2027-03-22")]
+    assert "3月22日以前来拿" in Notification.objects.get(person=town.world.li).text
+
+
+def test_a_request_lapses_after_ninety_days_and_asking_again_does_not_prolong_it(town: Town) -> None:
+    book = town.add("老街")
+    town.lend(book, town.keeper)
+    loan = town.ask(book, town.world.wang)
+    town.at("2027-04-01 10:00").ask(book, town.world.wang)
+    request_expiry.expire_loan_requests(now=moment("2027-05-30 23:59"))
+    assert standing(loan) == ("asked", "2027-05-30")
+    request_expiry.expire_loan_requests(now=moment("2027-05-31 00:00"))
+    assert (stored(loan).state, stored(loan).why, stored(loan).closed_at) == ("missed", "lapsed", moment("2027-05-31"))
+
+
+def test_a_reader_whose_copy_went_to_another_waits_ninety_days_anew(town: Town) -> None:
+    book = town.add("老街")
+    loan = town.ask(book, town.world.wang)
+    town.at("2027-03-05 10:00").lend(book, town.world.li, anyway=True)
+    assert (standing(loan), stored(loan).asked_at) == (("asked", "2027-06-03"), moment("2027-03-01 00:30"))
+
+
+def test_the_30_days_of_a_kept_book_begin_when_it_is_fetched(town: Town) -> None:
+    book = town.add("老街")
+    loan = town.ask(book, town.world.wang)
+    town.at("2027-03-09 10:00").lend(book, town.world.wang)
+    assert standing(loan) == ("out", "2027-04-07")
+    request_expiry.expire_loan_requests(now=moment("2027-06-01"))
+    assert standing(loan) == ("out", "2027-04-07")
+
+
+def test_each_station_has_its_own_queue_in_the_order_of_asking(town: Town) -> None:
+    here, there = town.add("老街"), town.add("老街", town.village)
+    town.lend(here, town.keeper)
+    town.lend(there, town.person("小雪"))
+    second = town.at("2027-03-02 10:01").ask(here, town.world.wang)
+    first = town.at("2027-03-02 10:00").ask(here, town.world.li)
+    elsewhere = town.at("2027-03-02 10:02").ask(there, town.person("小满"))
+    assert loans.compute_queue_positions([here.item_id]) == {first.pk: 1, second.pk: 2, elsewhere.pk: 1}
+    assert town.back(here).kept_for == first
+    assert loans.compute_queue_positions([here.item_id]) == {second.pk: 1, elsewhere.pk: 1}
+    town.add("老街", count=2)
+    assert [stored(loan).state for loan in (first, second, elsewhere)] == ["ready", "ready", "asked"]
+
+
+def test_a_reader_waits_for_at_most_five_books_unless_a_keeper_asks_for_her(town: Town) -> None:
+    wang, books = town.world.wang, [town.add(f"书{n}") for n in range(7)]
+    town.lend(books[6], wang)
+    assert [refusal_of(town.ask, book, wang) for book in books[:5]] == [""] * 5
+    assert "已经有 5 件，一次最多 5 件" in refusal_of(town.ask, books[5], wang)
+    assert refusal_of(town.ask, books[0], wang) == ""
+    assert refusal_of(town.ask, books[6], wang) == "这本书已经借着了。"
+    assert waiting_list.request_book(item=books[5].item, person=wang, station=town.city, **town.how).state == "ready"
+
+
+def test_a_least_age_holds_for_waiting_too(town: Town) -> None:
+    book = town.add("老街")
+    town.set_rule("2027-03-01", least_age=12)
+    assert "要满 12 岁" in refusal_of(town.ask, book, town.person("小满", 2016))
+    assert refusal_of(town.ask, book, town.person("小雪", 2015)) == ""
+
+
+def mark_as_left(town: Town, person: Person) -> None:
+    Person.objects.filter(pk=person.pk).update(left_on=day("2027-03-02"))
+    request_expiry.expire_loan_requests(now=town.at("2027-03-02 10:00").now)
+
+
+def undo_leaving(town: Town, person: Person, when: str) -> None:
+    Person.objects.filter(pk=person.pk).update(left_on=None)
+    event = PersonStayed(person=str(person.uuid), left_at=moment("2027-03-02 10:00"), at=town.at(when).now)
+    request_expiry.on_person_stayed(event)
+
+
+def test_undoing_a_departure_restores_the_requests_that_are_not_over(town: Town) -> None:
+    wang, ladder = town.world.wang, town.add("梯子", kind="tool")
+    rows = [town.reserve(ladder, wang, on)[0] for on in ("2027-03-04", "2027-03-05")]
+    mark_as_left(town, wang)
+    assert [(stored(loan).state, stored(loan).why) for loan in rows] == [("dropped", "left")] * 2
+    undo_leaving(town, wang, "2027-03-05 23:59")
+    assert [standing(loan) for loan in rows] == [("dropped", "2027-03-04"), ("asked", "2027-03-05")]
+
+
+@pytest.mark.parametrize(("undone", "due"), [("2027-03-05 10:00", "2027-06-03"), ("2027-03-20 10:00", "2027-06-18")])
+def test_a_reader_wrongly_marked_as_gone_waits_ninety_days_for_the_book_kept_for_her(
+    town: Town, undone: str, due: str
+) -> None:
+    book, wang = town.add("老街"), town.world.wang
+    loan = town.ask(book, wang)
+    mark_as_left(town, wang)
+    town.lend(book, town.world.li)
+    undo_leaving(town, wang, undone)
+    assert standing(loan) == ("asked", due)

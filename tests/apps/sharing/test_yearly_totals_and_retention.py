@@ -1,0 +1,78 @@
+"""The published sums of a year, and how long loans keep their borrowers."""
+
+from __future__ import annotations
+
+from mulin.apps.sharing.models import Loan, Turn
+from mulin.apps.sharing.queries import yearly_totals
+from mulin.core.records import figures, retention
+from tests.apps.sharing.station_setup import Town, stored
+from tests.boundary_values import day, moment
+
+CITY, VILLAGE = "BG/GH/", "BG/YX/"
+JUNE = moment("2027-06-01")
+
+
+def test_sums_below_ten_are_hidden() -> None:
+    assert [yearly_totals.suppress_small_count(count) for count in (0, 9, 10, 11)] == [None, None, 10, 11]
+
+
+def test_a_year_is_summed_by_community_and_by_direction(town: Town) -> None:
+    town.world.yx.kind = "village"
+    town.world.yx.save()
+    book, ladder = town.add("老街"), town.add("梯子", kind="tool")
+    town.record(book, 10, from_path=CITY, to_path=CITY, out_at=JUNE)
+    town.record(book, 11, from_path=CITY, to_path=VILLAGE, out_at=JUNE)
+    town.record(book, 12, from_path=CITY, to_path=VILLAGE, out_at=JUNE, state="lost")
+    town.record(ladder, 13, from_path=VILLAGE, to_path=CITY, out_at=JUNE, state="out")
+    town.record(ladder, 14, from_path=CITY, to_path=VILLAGE, closed_at=JUNE, state="missed")
+    town.record(book, from_path=CITY, to_path=VILLAGE, closed_at=JUNE, state="dropped")
+    town.record(book, from_path=CITY, to_path=VILLAGE, closed_at=moment("2028-01-01"), state="missed")
+    for when in ("2026-12-31 23:59", "2027-01-01 00:00", "2027-12-31 23:59", "2028-01-01 00:00"):
+        town.record(book, from_path=CITY, to_path=CITY, out_at=moment(when))
+    assert yearly_totals.compute_annual_lending_totals(2027) == yearly_totals.AnnualLendingTotals(
+        homes=[("桂花新村社区", [12, 23, 13, None]), ("银杏里社区", [None, 13, 23, 14])],
+        kinds=[("图书", [23, None]), ("工具", [None, 13]), ("车辆", [None, None]), ("场地", [None, None])],
+        lost=12,
+    )
+
+
+def test_the_figure_of_loans_counts_both_its_days_at_the_lending_place(town: Town) -> None:
+    book = town.add("老街")
+    for count, when in enumerate(("2027-02-28 23:59", "2027-03-01 00:00", "2027-03-31 23:59", "2027-04-01 00:00"), 4):
+        town.record(book, count, from_path=CITY, to_path=VILLAGE, out_at=moment(when))
+    town.record(book, 9, from_path=VILLAGE, to_path=CITY, out_at=moment("2027-03-15"))
+    counts = [
+        figures.find_quotable_figure("loans").ask(path, day("2027-03-01"), day("2027-03-31"))
+        for path in ("BG/", CITY, VILLAGE)
+    ]
+    assert counts == [20, 11, None]
+
+
+def test_a_borrower_is_forgotten_thirty_days_after_the_return(town: Town) -> None:
+    book, kept = town.add("老街"), retention.find_retention_category("sharing.borrowers")
+    loan = town.at("2027-02-01 10:00").lend(book, town.world.wang).loan
+    town.at("2027-03-01 10:00").back(book)
+    assert [
+        retention.delete_expired_batch(kept, now=moment(when)) for when in ("2027-03-31 10:00", "2027-03-31 10:01")
+    ] == [0, 1]
+    assert (stored(loan).person, Turn.objects.count()) == (None, 0)
+
+
+def test_a_forgotten_loan_leaves_a_turn_only_if_she_had_the_thing_herself_this_year(town: Town) -> None:
+    ladder, hers = town.add("梯子", kind="tool"), {"person": town.world.wang, "closed_at": moment("2027-01-03")}
+    town.record(ladder, 2, starts_at=moment("2027-01-01 00:00"), **hers)
+    town.record(ladder, starts_at=moment("2026-12-31 23:59"), **hers)
+    town.record(ladder, starts_at=moment("2027-01-02"), state="missed", **hers)
+    town.record(ladder, starts_at=moment("2027-01-02"), group=town.world.committee, **hers)
+    assert retention.delete_expired_batch(retention.find_retention_category("sharing.borrowers"), now=JUNE) == 5
+    assert list(Turn.objects.values_list("person", "year")) == [(town.world.wang.pk, 2027)] * 2
+    assert Loan.objects.filter(person=None).count() == 5
+
+
+def test_turns_go_a_day_after_their_year(town: Town) -> None:
+    item, kept = town.add("梯子", kind="tool").item, retention.find_retention_category("sharing.turns")
+    Turn.objects.bulk_create(Turn(item=item, person=town.world.wang, year=year) for year in (2027, 2028))
+    assert [
+        retention.delete_expired_batch(kept, now=moment(when)) for when in ("2028-01-01 23:59", "2028-01-02 00:00")
+    ] == [0, 1]
+    assert Turn.objects.get().year == 2028

@@ -1,0 +1,98 @@
+"""Count tables, filled through the pages."""
+
+from __future__ import annotations
+
+import html
+import re
+
+import pytest
+
+from mulin.apps.sheets.models import RememberedForm
+from mulin.core.people.models import Handover, Mark, Person
+from tests.apps.sheets.form_filling import build_sheet, read_rows
+
+JUNE = "统计到2026年6月30日。"
+BY_COMMUNITY = build_sheet(
+    "老年人口统计表",
+    "社区 总人口 60周岁及以上 _ _ _ 老年人中",
+    "_ _ 小计 其中：女性 60-80岁 80岁以上 独居",
+    "河埠头 _ _ _ _ _ _",
+    "桂花新村社区 _ _ _ _ _ _",
+    "青石桥社区 _ _ _ _ _ _",
+    "合计 _ _ _ _ _ _",
+    free=0,
+    merges=("A2:A3", "B2:B3", "C2:F2"),
+    note=JUNE,
+)
+HB, GH, QS = "河埠头 1 1 0 1 0 1", "桂花新村社区 10 7 4 2 5 2", "青石桥社区 _ _ _ _ _ _"
+
+
+def test_the_office_counts_by_community_and_an_unknown_one_stays_empty(office):
+    assert "青石桥社区：档案里没有这里的居民，留空，不写 0。" in office.upload(BY_COMMUNITY)
+    assert read_rows(office.press("下载填好的表").content, 4) == [HB, GH, QS, "合计 11 8 4 3 5 3"]
+    assert not Handover.objects.exists()
+
+
+def test_a_worker_counts_her_community_alone(worker):
+    assert "不在本次填报的范围内" in worker.upload(BY_COMMUNITY)
+    assert read_rows(worker.download(), 4) == ["河埠头 _ _ _ _ _ _", GH, QS, "合计 10 7 4 2 5 2"]
+
+
+def test_figures_run_downwards_by_grid(worker):
+    labels = ("户数 户", "实有人口 人", "其中：流动人口 人", "党员 人", "低保户 户", "低保人口 人", "沿街商铺 家")
+    form = build_sheet("网格数据表", "指标 单位 第一网格 第二网格 第三网格", *labels, free=0, note=JUNE)
+    worker.upload(form)
+    rows = [row.split(maxsplit=2)[2] for row in read_rows(worker.download())]
+    assert rows == ["3 3 _", "6 4 _", "0 2 _", "1 0 _", "2 0 _", "4 0 _", "_ _ _"]
+    worker.do("columns", **{"9 沿街商铺": "count:mark.alone=yes"})
+    assert read_rows(worker.download())[-1] == "沿街商铺 家 1 1 _"
+
+
+def test_a_table_without_named_rows_gets_one_for_each_grid(worker):
+    worker.upload(build_sheet("独居老人统计表", "序号 网格 人数 男 女", note=JUNE))
+    assert read_rows(worker.download()) == ["1 第1网格 1 0 1", "2 第2网格 1 0 1"]
+
+
+def test_a_count_links_to_its_people_and_to_those_who_could_not_be_counted(worker, roll):
+    Person.objects.filter(pk=roll["zhou"].pk).update(birth_date=None, birth_year=None)
+    Person.objects.update(sex="")
+    page = worker.upload(
+        build_sheet("人口统计表", "年龄段 人数 其中：女", "80岁及以上 _ _", "80岁以下 _ _", free=0, note=JUNE)
+    )
+    assert "80岁及以上 · 人数 1 人无法判断" in page
+    assert "档案里还没有登记这一项" in page
+    assert read_rows(worker.download()) == ["80岁及以上 4 _", "80岁以下 5 _"]
+    link = re.search(r'href="([^"]*uncounted=1[^"]*)"', worker.client.get(worker.url).text)[1]
+    listed = worker.client.get(html.unescape(link)).text
+    assert "周德明" in listed
+    assert "吴月娥" not in listed
+
+
+def test_marks_are_unknown_where_a_community_records_none(office, roll):
+    Mark.objects.filter(person=roll["xu"]).delete()
+    office.upload(build_sheet("统计表", "社区 总人口 低保人数", "河埠头 _ _", "桂花新村 _ _", free=0, note=JUNE))
+    assert read_rows(office.download()) == ["河埠头 1 _", "桂花新村 10 4"]
+
+
+def test_last_months_figures_are_compared_or_replaced(worker):
+    form = build_sheet("统计表", "指标 人数", ["老年人", 6], ["党员", 1], "独居 _", free=0, note=JUNE)
+    assert "第 3 行 人数 表里：6；档案：7 老年人 还缺什么" in worker.upload(form)
+    assert read_rows(worker.download()) == ["老年人 6", "党员 1", "独居 2"]
+    assert read_rows(bytes(RememberedForm.objects.get().blank)) == ["老年人 _", "党员 _", "独居 _"]
+    worker.do("who", replace_rows="on")
+    assert read_rows(worker.download()) == ["老年人 7", "党员 1", "独居 2"]
+
+
+@pytest.mark.parametrize(
+    ("title", "rows", "expected"),
+    [
+        ("统计表", ("年龄段 合计 男", "60-79岁 _ _", "80岁以上 _ _", "合计 _ _"), ["2 0", "5 3", "7 3"]),
+        ("老年人统计表", ("社区 合计 女 90岁以上", "桂花新村 _ _ _"), ["7 4 2"]),
+        ("老年人口统计表", ("社区 总人口 女 老年人", "桂花新村 _ _ _"), ["10 5 7"]),
+        ("统计表", ("类别 人数", "独居 _", "低保 _", "合计 _"), ["2", "4", "_"]),
+    ],
+    ids=["bands", "title", "whole population", "marks"],
+)
+def test_totals_and_titles(worker, title, rows, expected):
+    worker.upload(build_sheet(title, *rows, free=0, note=JUNE))
+    assert [row.partition(" ")[2] for row in read_rows(worker.download())] == expected

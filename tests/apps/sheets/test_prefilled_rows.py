@@ -1,0 +1,142 @@
+"""Sheets that come with rows: whom each row means, its gaps, its differences, and where the file waits."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import date, timedelta
+
+import openpyxl
+import pytest
+from django.utils import timezone
+
+from mulin.apps.sheets import encryption
+from mulin.apps.sheets.models import Fill, RememberedForm
+from mulin.apps.sheets.queries.fills import open_stored_fill
+from mulin.apps.sheets.queries.plan_builders import build_fill_plan
+from mulin.core.exports import row_sources
+from mulin.core.exports.row_sources import RowSource, SourceColumn, SourceRow
+from mulin.core.people.models import SENSITIVE, Handover
+from mulin.core.records import retention
+from tests.apps.sheets.form_filling import Desk, build_sheet, read_rows
+from tests.browsers import signed_in
+
+CHECK = build_sheet(
+    "待遇人员核对表",
+    "姓名 身份证号 电话 核对结果",
+    "沈桂英 990101195802140827 _ _",
+    ["陆 阿根", "990101194606300315", "13900000000", None],
+    "钱福生 990101194909099911 _ _",
+    "顾秀珍 990101********0248 _ _",
+    "周德明 990101194010120517 _ _",
+    "沈桂英 _ _ _",
+    "孙阿娣 990101193804041225 _ _",
+    "吴月娥 990101197005050713 _ _",
+    "许文彬 990101196009091315 _ _",
+    free=0,
+    lists={"D": "在本社区居住,已迁出,查无此人"},
+    note="统计到2026年6月30日。",
+)
+
+
+def list_phones(desk: Desk) -> list[str]:
+    return [row.split()[-2] for row in read_rows(desk.download())]
+
+
+def test_only_sure_rows_are_filled_and_only_their_gaps(worker):
+    page = worker.upload(CHECK)
+    for said in (
+        "第 5 行 钱福生 档案里没有",
+        "第 6 行 顾秀珍 表里的号码或姓名带星号",
+        "第 7 行 周德明 表里的身份证号不对",
+        "第 8 行 沈桂英 有同名的居民",
+        "第 9 行 孙阿娣 已迁出或去世",
+        "第 10 行 吴月娥 号码对得上，姓名不一样",
+        "第 11 行 许文彬 档案里没有",
+        "第 4 行 电话 表里：139****0000；档案：138****0002",
+    ):
+        assert said in page
+    assert list_phones(worker) == ["13800000007", "13900000000", *"_______"]
+
+
+def test_her_answers_settle_the_questions(worker, roll):
+    worker.upload(CHECK)
+    answers = {"row_6": roll["gu"].uuid, "row_8": roll["shen91"].uuid, "row_7": "nobody", "cell_5_4": "查无此人"}
+    assert "第 7 行 周德明 档案里没有" in worker.do("rows", **answers)
+    assert list_phones(worker) == ["13800000007", "13900000000", "_", "13800000003", "_", "13800000001", *"___"]
+    assert read_rows(worker.download())[2] == "钱福生 990101194909099911 _ 查无此人"
+    assert worker.post("rows", row_8=roll["xu"].uuid).status_code == 422
+
+
+def test_a_door_tells_namesakes_apart(worker):
+    rows = ("沈桂英 3-301 _ 甲", "沈桂英 1栋101室 _ 乙", "陆阿根 9幢101 _ 丙", "蒋宝林 _ _ 丁")
+    assert "姓名对得上，住址不一样" in worker.upload(build_sheet("核对表", "姓名 住址 电话 备注", *rows, free=0))
+    assert list_phones(worker) == ["13800000007", "13800000001", "_", "13800000008"]
+
+
+def test_last_months_rows_are_compared_or_replaced(worker):
+    rows = ("1 沈桂英 990101193503080124", "2 顾秀珍 990101194607010248")
+    page = worker.upload(build_sheet("低保人员名单", "序号 姓名 身份证号", *rows))
+    assert "符合条件，表里没有 共 3 人 周德明 吴月娥 周建华 表里有，不符合条件 共 1 人 顾秀珍" in page
+    worker.do("who", replace_rows="on")
+    assert [row.split()[1] for row in read_rows(worker.download())] == ["沈桂英", "周德明", "吴月娥", "周建华"]
+    assert read_rows(bytes(RememberedForm.objects.get().blank)) in ([], ["1 _ _", "2 _ _"])
+
+
+def test_a_file_with_people_opens_only_in_its_browser_and_goes_after_a_day(worker, world):
+    worker.upload(CHECK)
+    assert Desk(signed_in("gh-colleague", "worker", world.gh)).client.get(worker.url).status_code == 404
+    worker.download()
+    assert not bytes(Fill.objects.get().file).startswith(b"PK")
+    assert bytes(RememberedForm.objects.get().blank) == b""
+    elsewhere = Desk(signed_in("gh-worker", "worker", world.gh))
+    elsewhere.url = worker.url
+    assert "这份文件已经打不开了" in elsewhere.read()
+    assert elsewhere.client.post(worker.url, {"do": "download", "recipient": "某", "purpose": "某"}).status_code == 200
+    assert Handover.objects.count() == 1
+    (kept,) = [one for one in retention.list_data_categories() if one.name == "sheets.files"]
+    retention.delete_expired_batch(kept, now=timezone.now() + timedelta(days=2))
+    assert [(bytes(one.file), one.answers, one.rows) for one in Fill.objects.all()] == [(b"", "", 9)]
+
+
+@pytest.mark.parametrize("cells", [("姓名", "钱福生"), ("编号", "990101194909099911")])
+def test_a_blank_form_with_people_on_a_hidden_sheet_is_not_kept(worker, tmp_path, cells):
+    (tmp_path / "form.xlsx").write_bytes(build_sheet("党员名册", "序号 姓名"))
+    book = openpyxl.load_workbook(tmp_path / "form.xlsx")
+    old = book.create_sheet("去年")
+    old["A1"], old["A2"], old.sheet_state = *cells, "hidden"
+    book.save(tmp_path / "form.xlsx")
+    worker.upload((tmp_path / "form.xlsx").read_bytes())
+    worker.download()
+    assert (Fill.objects.get().sealed, bytes(RememberedForm.objects.get().blank)) == (True, b"")
+
+
+def test_without_the_permission_no_number_matches_and_no_mark_is_written(worker, world):
+    worker.upload(build_sheet("核对表", "姓名 身份证号 是否低保 性别", "沈桂英 990101193503080124 _ _", "周德明 _ _ _"))
+    plain = replace(world.worker, grants=tuple(one for one in world.worker.grants if one.verb != SENSITIVE))
+    opened = open_stored_fill(Fill.objects.get(), plain, timezone.now(), worker.client.cookies[encryption.COOKIE].value)
+    cells = [{key: one for key, one in line.cells.items() if one} for line in build_fill_plan(opened).lines]
+    assert cells == [{}, {"性别": "男"}]
+
+
+def test_rows_of_another_source_are_matched_by_their_key(worker):
+    columns = (
+        SourceColumn("number", "单号", ("维修单号",)),
+        SourceColumn("day", "完工", ("完工日期",)),
+        SourceColumn("fixed", "修好", ("是否修好",), optional=True),
+    )
+    rows = [
+        SourceRow("A1", "/desk/", {"number": "007", "day": date(2026, 6, 2), "fixed": True}),
+        SourceRow("A2", "/desk/", {"number": "008", "day": None, "fixed": None}),
+    ]
+    source = RowSource("repairs", "维修单", "voice.read", columns, "number", lambda _query: rows)
+    with row_sources._SOURCES.override({"repairs": source}):
+        heads = "维修单号 完工日期(YYYYMMDD) 是否修好"
+        assert "完工日期：1 行档案里没有 A2" in worker.upload(build_sheet("维修回复表", heads))
+        assert read_rows(worker.download()) == ["007 20260602 是", "008 _ _"]
+        assert "第 3 行 009：系统里没有" in worker.upload(build_sheet("维修回复表", heads, "009 _ _", "007 _ _"))
+        assert read_rows(worker.download()) == ["009 _ _", "007 20260602 是"]
+
+
+def test_no_number_is_stored_when_a_row_of_people_is_taken_for_the_heads(worker):
+    worker.upload(CHECK, "990101195802140827.xlsx", head_row=3)
+    assert "990101195802140827" not in str(list(Fill.objects.values()))

@@ -1,0 +1,60 @@
+"""A Word form for one person."""
+
+from __future__ import annotations
+
+import io
+
+import docx
+
+from mulin.apps.sheets.models import RememberedForm
+from mulin.core.people.models import Handover
+from tests.apps.sheets.form_filling import read_text
+
+ROWS = (
+    ("姓名", "", "性别", ""),
+    ("出生日期", "    年  月  日", "民族", ""),
+    ("身份证号", "", "联系电话", ""),
+    ("有关情况", "□独居 □低保 □残疾", "照片", ""),
+    ("代办人姓名", "", "联系电话", ""),
+)
+
+
+def build_document() -> bytes:
+    document = docx.Document()
+    document.add_paragraph("助餐补贴申请表")
+    table = document.add_table(len(ROWS), 4)
+    for row, texts in zip(table.rows, ROWS, strict=True):
+        for cell, text in zip(row.cells, texts, strict=True):
+            cell.text = text
+    out = io.BytesIO()
+    document.save(out)
+    return out.getvalue()
+
+
+def read_values(data: bytes) -> list[str]:
+    return [cell.text.strip() for row in docx.Document(io.BytesIO(data)).tables[0].rows for cell in row.cells[1::2]]
+
+
+def test_namesakes_are_asked_and_the_agent_gets_nothing_of_hers(worker, roll):
+    assert "请先选择给哪位居民填" in worker.upload(build_document(), "申请表.docx")
+    assert "可能是下面几位" in read_text(worker.post("person", name="沈桂英"))
+    assert "民族：1 行档案里没有" in worker.do("person", name="沈桂英", name_is=roll["shen91"].uuid)
+    assert read_values(worker.download()) == [
+        *("沈桂英", "女", "1935年3月8日", "", "990101193503080124", "13800000001", "☑独居 ☑低保 □残疾", "", "", ""),
+    ]
+    assert Handover.objects.get().subjects.get().person == roll["shen91"]
+
+
+def test_a_remembered_form_is_filled_from_a_residents_record(worker, roll):
+    worker.upload(build_document(), "沈桂英的申请表.docx")
+    worker.do("person", name="陆阿根")
+    worker.download()
+    assert RememberedForm.objects.get().file_name == "助餐补贴申请表.docx"
+    address = f"/desk/sheets/people/{roll['wu'].uuid}/"
+    assert address in worker.client.get(f"/desk/people/{roll['wu'].uuid}/").text
+    worker.follow(worker.press("填这张", address))
+    values = read_values(worker.press("下载填好的表").content)
+    assert (values[0], values[6]) == ("吴月娥", "□独居 ☑低保 ☑残疾")
+    assert worker.client.get(f"/desk/sheets/people/{roll['xu'].uuid}/").status_code == 404
+    again = f"/desk/sheets/forms/{RememberedForm.objects.get().uuid}/again/?person={roll['xu'].uuid}"
+    assert worker.client.post(again).status_code == 404

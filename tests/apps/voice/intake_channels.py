@@ -1,0 +1,320 @@
+"""Every door through which words reach the register, as a test goes in by it: one row each."""
+
+from __future__ import annotations
+
+import csv
+import re
+from abc import ABC, abstractmethod
+from dataclasses import dataclass
+from datetime import timedelta
+from pathlib import Path
+from urllib.parse import quote
+from uuid import uuid4
+
+import lxml.html
+from django.http import HttpResponse
+from django.test import Client, override_settings
+from django.utils import timezone
+
+from mulin.apps.diary.models import DiaryEntry
+from mulin.apps.surveys.models import Survey, SurveyWords
+from mulin.apps.voice.actions import paper_forms
+from mulin.apps.voice.models import Channel, Sheet, WeChatMessage
+from mulin.core.access.models import ApiKey, Login
+from mulin.core.gate import SYSTEM
+from mulin.core.notifications.models import Wish
+from mulin.core.places.models import Place
+from mulin.project import message_import
+from tests.apps.surveys import surveys
+from tests.apps.voice.open311.conftest import INSIDE, square, token
+from tests.apps.voice.wechat import fake_wechat
+from tests.browsers import signed_in
+from tests.world import NOON, World
+
+CALLS = re.compile(r"\bintake\.record\(")
+
+
+@dataclass(frozen=True)
+class Answer:
+    """What a door said: whether it took the words, and its page or its sentence."""
+
+    taken: bool
+    said: str
+
+
+class Door(ABC):
+    """A way in. `module` is the one that calls `intake.record`."""
+
+    module = ""
+    channel = ""
+    longest = "20000"  # the bound as its sentence names it
+    asks_back = True  # a person can be asked again; a program or a file cannot
+    has_name = True
+    gives_back = True  # what was refused stands in the answer; a program and a chat still have it
+    bound = ""  # what holds the number of its senders down, as "module.NAME"
+    refused = "说的太多了"
+
+    def __init__(self, world: World, folder: Path) -> None:
+        self.world, self.folder = world, folder
+        self.prepare()
+
+    @abstractmethod
+    def prepare(self) -> None:
+        """Build what must stand before somebody comes in."""
+
+    @abstractmethod
+    def say(self, words: str, name: str = "") -> Answer:
+        """Go in with these words."""
+
+    def send(self, client: Client, address: str, fields: dict[str, str]) -> Answer:
+        """A form as a browser sends it, halves of signs included."""
+        body = "&".join(f"{name}={quote(text.encode('utf-8', 'surrogatepass'))}" for name, text in fields.items())
+        answer = client.post(address, body, content_type="application/x-www-form-urlencoded")
+        return self.read(answer)
+
+    def read(self, answer: HttpResponse) -> Answer:
+        """A page that was right leads on."""
+        return Answer(answer.status_code == 302, answer.content.decode())
+
+
+class Line(Door):
+    """The line at the counter; how the words came is chosen on it."""
+
+    module, channel = "apps.voice.desk.intake", Channel.COUNTER
+    address = "/desk/say/"
+
+    def prepare(self) -> None:
+        self.client = signed_in("gh-worker", "worker", self.world.gh)
+
+    def fields(self) -> dict[str, str]:
+        day = timezone.localdate().isoformat()
+        return {"community": "BG/GH/", "heard_on": day, "channel": self.channel, "key": uuid4().hex}
+
+    def say(self, words: str, name: str = "") -> Answer:
+        return self.send(self.client, self.address, {**self.fields(), "words": words, "name": name})
+
+
+class Phone(Line):
+    channel = Channel.PHONE
+
+
+class Visit(Line):
+    channel = Channel.VISIT
+
+
+class Talk(Line):
+    channel = Channel.TALK
+
+
+class Box(Line):
+    channel = Channel.BOX
+
+
+class ChatGroup(Line):
+    channel = Channel.GROUP
+
+
+class PastedChat(Line):
+    """A message that is pasted, previewed and ticked."""
+
+    module, channel = "apps.voice.desk.chat", Channel.GROUP
+    address, longest, asks_back = "/desk/say/chat/", "30000", False
+
+    def say(self, words: str, name: str = "") -> Answer:
+        text = f"{name}:\n{words}" if name else words
+        preview = self.send(self.client, self.address, {"community": "BG/GH/", "text": text})
+        fields = dict(lxml.html.fromstring(preview.said).xpath("//main//form")[0].form_values())
+        return self.send(self.client, self.address, fields | {"take0": "on"}) if "name0" in preview.said else preview
+
+
+class Stack(Line):
+    channel = Channel.PAPER
+    address = f"/desk/stack/{uuid4()}/"
+
+
+class TypedForm(Line):
+    """A printed form with its code, typed in."""
+
+    channel = Channel.PAPER
+
+    def say(self, words: str, name: str = "") -> Answer:
+        [sheet] = paper_forms.create_paper_sheets(
+            form=Sheet.Form.SAY, place=self.world.gh, copies=1, by=self.world.worker, now=timezone.now()
+        )
+        sent = {**self.fields(), "words": words, "name": name, "words_public": "no"}
+        return self.send(self.client, f"/desk/paper/{sheet.code}/", sent)
+
+
+class HotlineTicket(Line):
+    """A hotline's ticket, typed in."""
+
+    module, channel = "apps.voice.actions.tickets", Channel.PHONE
+    address = "/desk/tickets/"
+
+    def fields(self) -> dict[str, str]:
+        return {"do": "new", "community": "BG/GH/", "ticket": uuid4().hex, "key": uuid4().hex}
+
+
+class Diary(Line):
+    """An entry, and the voice drawn from it."""
+
+    module, channel, has_name = "apps.diary.actions.entries", Channel.DIARY, False
+
+    def say(self, words: str, name: str = "") -> Answer:
+        uuid, at = str(uuid4()), timezone.localtime().strftime("%Y-%m-%dT%H:%M")
+        sent = {"uuid": uuid, "text": words, "community": "BG/GH/", "heard_at": at}
+        written = self.send(self.client, "/desk/diary/", sent)
+        if not written.taken:
+            return written
+        entry = DiaryEntry.objects.get(uuid=uuid)
+        drawn = {"words": words, "kind": "complaint", "person": "", "key": uuid4().hex}
+        return self.send(self.client, f"/desk/diary/{entry.uuid}/draw/", drawn)
+
+
+class Web(Door):
+    """One's own phone, without an account."""
+
+    module, channel, bound = "apps.voice.views.say", Channel.WEB, "mulin.apps.voice.views.rate_limit.DAILY_LIMIT"
+
+    def prepare(self) -> None:
+        self.client = Client()
+
+    def say(self, words: str, name: str = "") -> Answer:
+        sent = {"community": str(self.world.gh.pk), "kind": "complaint", "key": uuid4().hex}
+        return self.send(self.client, "/say/", {**sent, "words": words, "name": name})
+
+
+class SignedIn(Web):
+    """A resident whom her card let in: the register knows her name."""
+
+    has_name = False
+
+    def prepare(self) -> None:
+        self.client, person = Client(), self.world.wang
+        kind = Login.Kind.RESIDENT
+        login = Login.objects.create(username="wang", kind=kind, person=person, created_at=NOON, password="!")
+        self.client.force_login(login)
+
+
+class UnitSays(Door):
+    """A unit of the territory speaks up."""
+
+    module, channel, bound = "apps.voice.desk.units", Channel.WEB, "mulin.apps.voice.views.rate_limit.DAILY_LIMIT"
+    has_name = False
+
+    def prepare(self) -> None:
+        self.client = signed_in("unit-gh-property", None, self.world.gh)
+
+    def say(self, words: str, name: str = "") -> Answer:
+        return self.send(self.client, "/unit/say/", {"text": words, "key": uuid4().hex})
+
+
+class FreeWords(Door):
+    """Free words of a survey's answer; with her consent they become a voice."""
+
+    module, channel, longest = "apps.surveys.actions.answers", Channel.SURVEY, "2000"
+
+    def prepare(self) -> None:
+        surveys.homes(12)
+        self.survey = surveys.drawn(self.world, 24, named=True)
+        Survey.objects.update(closes_on=timezone.localdate() + timedelta(days=3))
+        self.codes = [
+            code for code, path in zip(surveys.codes(self.survey), self.paths(), strict=True) if "/GH/" in path
+        ]
+        self.worker = signed_in("gh-worker", "worker", self.world.gh)
+
+    def paths(self) -> list[str]:
+        return list(self.survey.invitations.order_by("pk").values_list("place_path", flat=True))
+
+    def say(self, words: str, name: str = "") -> Answer:
+        number = self.survey.thread.number
+        sent = {"code": self.codes.pop(), "age": "2", "q1": "1", "q7": words, "name": name, "key": uuid4().hex}
+        answered = self.send(Client(), f"/survey/{number}/answer/", sent)
+        if answered.taken:
+            row = SurveyWords.objects.latest("pk")
+            carried = {"words": str(row.pk), "agreed": "yes", "key": uuid4().hex}
+            return self.send(self.worker, f"/desk/survey/{number}/words/", carried)
+        return answered
+
+
+class FreeWordsAtHome(FreeWords):
+    """The same at home: she ticks that she wants an answer, and has her slip at once."""
+
+    def say(self, words: str, name: str = "") -> Answer:
+        number = self.survey.thread.number
+        sent = {"code": self.codes.pop(), "age": "2", "q1": "1", "q7": words, "name": name, "reply": "on"}
+        return self.send(Client(), f"/survey/{number}/answer/", {**sent, "key": uuid4().hex})
+
+
+class FromFile(Door):
+    """A file of messages; what cannot come in is handed back in a file."""
+
+    module, channel, asks_back = "project.imports.voices", Channel.IMPORT, False
+
+    def prepare(self) -> None:
+        self.lines = 0
+
+    def say(self, words: str, name: str = "") -> Answer:
+        path, back = self.folder / "in.csv", self.folder / "back.csv"
+        self.lines += 1
+        with path.open("w", encoding="utf-8", errors="ignore", newline="") as file:
+            csv.writer(file).writerows([["编号", "用户", "内容"], [self.lines, name, words]])
+        outcome = message_import.import_messages_file(
+            path, place=self.world.gh, by=SYSTEM, now=timezone.now(), chosen={}, dry=False
+        )
+        message_import.write_rejects_file(back, outcome)
+        return Answer(outcome.new == 1, back.read_text("utf-8-sig"))
+
+
+class Program(Door):
+    """GeoReport v2. What is refused was never taken from the program: its words stay where they are."""
+
+    module, channel, asks_back = "apps.voice.actions.posting", Channel.OPEN311, False
+    bound, refused = "mulin.apps.voice.views.open311.endpoints.POSTS_PER_MINUTE", "递得太多了"
+    gives_back = False
+
+    def prepare(self) -> None:
+        Place.objects.filter(pk=self.world.street.pk).update(shape=square(121.1, 31.1, 0.04))
+        Place.objects.filter(pk=self.world.gh.pk).update(shape=square(121.1, 31.1, 0.01))
+        self.key, self.posts = token(ApiKey.Scope.POST), 0
+
+    def say(self, words: str, name: str = "") -> Answer:
+        self.posts += 1  # the same post twice is one voice: this neighbour's program numbers them
+        sent = {"api_key": self.key, "service_code": "clean", "description": words, "device_id": str(self.posts)}
+        return self.send(Client(), "/open311/v2/requests.json", {**sent, "first_name": name, **INSIDE})
+
+    def read(self, answer: HttpResponse) -> Answer:
+        return Answer(answer.status_code == 201, answer.content.decode())
+
+
+class OfficialAccount(Door):
+    """Messages to the official account, each long after the one before."""
+
+    module, channel, bound = (
+        "apps.voice.wechat.receiving",
+        Channel.ACCOUNT,
+        "mulin.apps.voice.wechat.receiving.DAILY_LIMIT",
+    )
+    has_name = gives_back = False
+
+    def prepare(self) -> None:
+        self.phone = fake_wechat.Phone()
+        Wish.objects.create(person=self.world.wang, way="wechat", address=self.phone.openid, set_at=NOON)
+
+    def say(self, words: str, name: str = "") -> Answer:
+        WeChatMessage.objects.update(at=timezone.now() - timedelta(hours=1))
+        with override_settings(MULIN_WECHAT="official", MULIN_GATEWAYS=fake_wechat.SETTINGS):
+            said = self.phone.write(words)
+        return Answer(said.startswith("记下了"), said)
+
+
+DOORS: tuple[type[Door], ...] = (
+    Line, Phone, Visit, Talk, Box, Stack, TypedForm, Diary, Web, SignedIn, UnitSays, FreeWords,
+    FreeWordsAtHome, FromFile, Program, HotlineTicket, ChatGroup, PastedChat, OfficialAccount,
+)  # fmt: skip
+
+
+def callers(source: Path) -> set[str]:
+    """The modules that write down a voice, but for the made-up ones of demo and bench."""
+    found = {path.relative_to(source) for path in source.rglob("*.py") if CALLS.search(path.read_text("utf-8"))}
+    return {".".join(path.with_suffix("").parts) for path in found if not {"demo", "bench"} & {*path.parts}}

@@ -1,0 +1,73 @@
+"""Who died or moved away is not rung up; when that was a mistake she is on the list again."""
+
+from __future__ import annotations
+
+import pytest
+from django.test import Client
+from django.utils import timezone
+
+from mulin.apps.voice.actions import linking, unit_actions
+from mulin.apps.voice.actions.intake import Speaker
+from mulin.apps.voice.models import Voice
+from mulin.core.notifications.models import Notification
+from mulin.core.people.actions.moves import record_departure, undo_departure
+from tests.apps.care.town import by_card
+from tests.apps.reports.briefs import a_matter
+from tests.apps.voice.test_matter_workflow import heard
+from tests.browsers import signed_in
+from tests.world import NOON, World
+
+pytestmark = pytest.mark.django_db
+
+
+def names(client: Client) -> str:
+    return client.get("/desk/calls/").content.decode()
+
+
+def test_who_died_is_not_asked_for_her_judgement_until_it_is_taken_back(world: World) -> None:
+    number = a_matter(world, "三幢门口台阶坏了", Speaker(person=world.wang))
+    unit_actions.explain_cannot_be_done(number=number, text="等拆迁", ground="征收公告", by=world.unit, now=NOON)
+    caller = signed_in("callback", "callback", world.street)
+    assert "王桂芳" in names(caller)
+    record_departure(person=world.wang, by=world.worker, now=NOON)
+    assert "王桂芳" not in names(caller)
+    voice = Voice.objects.get(speaker=world.wang)
+    page = caller.post(f"/desk/phone/{voice.thread.number}/", follow=True).content.decode()
+    assert world.wang.phone not in page
+    assert "不在这里住" in page
+    undo_departure(person=world.wang, by=world.worker, now=NOON)
+    assert "王桂芳" in names(caller)
+
+
+def test_nor_is_she_when_she_spoke_without_her_card(world: World) -> None:
+    number = a_matter(world, "三幢门口台阶坏了", Speaker(name="王桂芳", phone=f"+86 {world.wang.phone}"))
+    unit_actions.explain_cannot_be_done(number=number, text="等拆迁", ground="征收公告", by=world.unit, now=NOON)
+    caller, worker = signed_in("callback", "callback", world.street), signed_in("gh-worker", "worker", world.gh)
+    assert "王桂芳" in names(caller)
+    assert "王桂芳" in worker.get("/desk/told/").text
+    record_departure(person=world.wang, by=world.worker, now=NOON)
+    assert "王桂芳" not in names(caller) + worker.get("/desk/told/").text
+    assert "不在这里住" in caller.post(f"/desk/phone/{number}/", follow=True).text
+
+
+def test_news_reaches_her_once_however_she_wrote_name_and_number(world: World) -> None:
+    number = a_matter(world, "台阶坏了", Speaker(person=world.wang))
+    for name, phone in (
+        ("王桂芳", world.wang.phone),
+        ("赵阿三", "13900001111"),
+        ("赵 阿三", "+86 139-0000-1111"),
+        ("钱小四", "13900001111"),
+    ):
+        said = heard(world, speaker=Speaker(name=name, phone=phone)).voice.thread.number
+        linking.link_voice_to_matter(voice=said, matter=number, by=world.worker, now=NOON)
+    unit_actions.reply_to_evaluation(number=number, text="下周来看", by=world.unit, now=NOON)
+    assert Notification.objects.filter(text__contains="下周来看").count() == 3
+
+
+def test_who_is_asked_about_an_explanation_reads_what_her_answer_stands_for(world: World) -> None:
+    number = a_matter(world, "三幢门口台阶坏了", Speaker(person=world.wang))
+    unit_actions.explain_cannot_be_done(
+        number=number, text="等拆迁", ground="征收公告", by=world.unit, now=timezone.now()
+    )
+    assert "接受这个说明" in signed_in("callback", "callback", world.street).get(f"/desk/judge/{number}/").text
+    assert "接受这个说明" in by_card(world.wang).get(f"/slip/{number}/").text

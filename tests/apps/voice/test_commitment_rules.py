@@ -1,0 +1,126 @@
+"""Which day is a matter's clock while promises are made, moved and kept, and while voices join it."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+
+from mulin.core.refusals import Refusal
+from tests.apps.voice.matter_states import march, opened, promised, step
+
+NEAREST = {"clock": "nearest"}
+
+
+def deliver(state, name):
+    return step(state, "delivered", id=name, window_ends=march("11T00:00"), **NEAREST)
+
+
+def test_the_nearest_open_promise_is_the_clock():
+    state = promised(20, 6, 12)
+    assert (state.due, deliver(state, "6").due) == (march("07T00:00"), march("13T00:00"))
+    assert step(state, "released", id="6", due=march("30T00:00")).due == march("13T00:00")
+    assert step(promised(6), "released", id="6", due=march("30T00:00")).due == march("30T00:00")
+
+
+def test_earlier_entries_went_by_the_farthest_promise_until_one_was_missed():
+    state = promised(20, 6, clock="")
+    assert (state.due, step(state, "missed", **NEAREST).due) == (march("21T00:00"), march("07T00:00"))
+
+
+def test_a_day_is_brought_forward_by_at_least_one():
+    state = step(promised(6), "brought_forward", id="6", due="2026-03-05", **NEAREST)
+    assert (state.due, state.promises[0].first) == (march("06T00:00"), date(2026, 3, 6))
+    with pytest.raises(Refusal, match="不比原来的早"):
+        step(promised(6), "brought_forward", id="6", due="2026-03-06")
+
+
+@pytest.mark.parametrize(("which", "same", "days"), [({"id": "6"}, 6, [7, 20]), ({}, 20, [21, 21])])
+def test_a_later_day_counts_only_once_it_is_agreed(which, same, days):
+    with pytest.raises(Refusal, match="要比原来的晚"):
+        step(promised(6, 20), "date_proposed", due=f"2026-03-{same:02}", **which)
+    asked = step(promised(6, 20), "date_proposed", due=f"2026-03-{days[0]:02}", **which)
+    assert (asked.due, asked.asked_day) == (march("07T00:00"), date(2026, 3, days[0]))
+    agreed, refused = (step(asked, verb, **which, **NEAREST) for verb in ("date_agreed", "date_refused"))
+    assert ([one.due.day for one in agreed.promises], agreed.due) == (days, march(f"{days[0] + 1:02}T00:00"))
+    assert (agreed.asked_day, refused.asked_day, refused.due) == (None, None, march("07T00:00"))
+
+
+def test_a_day_that_was_asked_for_lapses_when_a_pause_reaches_it():
+    (promise,) = step(promised(6), "date_proposed", id="6", due="2026-03-09").promises
+    assert [promise.moved(date(2026, 3, day)).wanted for day in (8, 9)] == [date(2026, 3, 9), None]
+    assert promise.moved(date(2026, 3, 8)).moved(date(2026, 3, 6)).first is None
+
+
+def test_a_milestone_beyond_the_units_own_reach_waits_for_a_yes():
+    assert step(opened(), "milestone", text="立项", due="2026-03-25").due == march("26T00:00")
+    asked = step(opened(), "milestone", text="立项", due="2026-03-25", until="2026-03-15")
+    assert (asked.due, step(asked, "date_agreed").due) == (march("16T00:00"), march("26T00:00"))
+
+
+def test_a_later_end_starts_the_telling_anew_and_an_earlier_one_does_not():
+    told = step(promised(6), "late_told", "08T00:00", step=1)
+    later = step(step(told, "date_proposed", id="6", due="2026-03-07"), "date_agreed", id="6", **NEAREST)
+    assert (later.told, step(told, "brought_forward", id="6", due="2026-03-05", **NEAREST).told) == (0, 1)
+
+
+def test_the_result_is_judged_until_the_window_ends():
+    state, fact = deliver(promised(6), "6"), {"voice": "a", "heard": True, "solved": True, "satisfied": 4}
+    assert (state.due, list(step(state, "judged", "10T23:59:59", **fact).judged)) == (None, ["a"])
+    with pytest.raises(Refusal, match="已经结束"):
+        step(state, "judged", "11T00:00", **fact)
+
+
+@pytest.mark.parametrize(("satisfied", "pleased"), [(3, 0), (4, 1)])
+def test_four_of_five_count_as_pleased(satisfied, pleased):
+    state = step(deliver(promised(6), "6"), "judged", voice="a", heard=True, solved=True, satisfied=satisfied)
+    (done,) = step(state, "settled", outcome="solved").rounds
+    assert (done.asked, done.judged, done.yes, done.pleased) == (1, 1, 1, pleased)
+
+
+def test_the_first_answer_is_measured_against_the_end_that_held_before_it():
+    (running,) = step(promised(20), "progress", "05T12:00").rounds
+    assert (running.answered_at, running.answer_due) == (march("03T12:00"), march("10T00:00"))
+
+
+def link(state, recorded_at, **fact):
+    return step(state, "linked", voice="b", recorded_at=march(recorded_at), **fact)
+
+
+def test_the_oldest_voice_starts_the_clock_and_never_makes_it_later():
+    older, newer = link(opened(), "01T12:00"), link(opened(), "03T09:00")
+    assert (older.clock_start, older.due) == (march("01T12:00"), march("09T00:00"))
+    assert (newer.clock_start, newer.due) == (march("02T12:00"), march("10T00:00"))
+    assert link(promised(6), "01T12:00").due == march("07T00:00")
+    for due in ("08T00:00", "10T00:00"):
+        assert link(opened(), "01T12:00", due=march(due)).due == march(due)
+    with pytest.raises(Refusal, match="不能让时限变晚"):
+        link(opened(), "01T12:00", due=march("10T00:00:01"))
+
+
+def test_taking_a_voice_out_never_starts_the_clock_earlier():
+    def unlink(start):
+        return step(link(opened(), "01T12:00"), "unlinked", voice="b", clock_start=march(start), due=march("10T00:00"))
+
+    for start in ("01T12:00", "02T12:00"):
+        assert (unlink(start).clock_start, unlink(start).due) == (march(start), march("10T00:00"))
+    with pytest.raises(Refusal, match="不能让时限变早"):
+        unlink("01T11:59:59")
+
+
+def test_a_reopened_matter_has_a_new_clock_and_all_its_days_of_pause_again():
+    state = step(step(promised(6), "paused", until="2026-03-05"), "resumed", "06T00:00")
+    again = step(deliver(state, "6"), "reopened", "08T09:00", level=1, holder="居委会", due=march("16T00:00"))
+    assert (state.paused_days, again.paused_days, again.round) == (3, 0, 2)
+    assert (again.clock_start, again.due, again.window_ends) == (march("08T09:00"), march("16T00:00"), None)
+
+
+def test_no_later_day_is_asked_for_once_it_is_explained_that_it_cannot_be_done():
+    explained = step(promised(6), "explained", window_ends=march("11T00:00"))
+    with pytest.raises(Refusal, match="没有日子可改"):
+        step(explained, "date_proposed", id="6", due="2026-03-20")
+
+
+def test_who_promised_stays_an_owner_after_her_promise_is_released():
+    state = step(promised(6), "released", id="6", due=march("30T00:00"))
+    assert (state.promises, state.released, state.owners) == ((), {"6"}, {"物业"})

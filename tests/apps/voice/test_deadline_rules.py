@@ -1,0 +1,136 @@
+"""The arithmetic of clocks, with the days written out. 2 March 2026 is a Monday."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+
+from mulin.apps.voice.rules import deadlines, rounds
+from mulin.apps.voice.rules.deadlines import TimeAllowance
+from mulin.apps.voice.rules.month import Month, parse_month
+from mulin.core.records.workdays import WorkingCalendar
+from tests.apps.voice.matter_states import march
+
+HOLIDAY = WorkingCalendar({date(2026, 3, 4): False})
+
+
+@pytest.mark.parametrize(
+    ("start", "allowance", "end"),
+    [
+        ("02T23:30", TimeAllowance(hours=2), "03T01:30"),
+        ("02T00:00", TimeAllowance(days=7), "10T00:00"),
+        ("02T23:59", TimeAllowance(days=7), "10T00:00"),
+        ("02T12:00", TimeAllowance(), "03T00:00"),
+        ("02T00:00", TimeAllowance(working_days=1), "04T00:00"),
+        ("02T12:00", TimeAllowance(working_days=2), "06T00:00"),
+        ("06T12:00", TimeAllowance(working_days=1), "10T00:00"),
+    ],
+)
+def test_when_a_clock_runs_out(start, allowance, end):
+    assert deadlines.add_time_allowance(march(start), allowance, HOLIDAY) == march(end)
+
+
+def test_a_midnight_belongs_to_the_day_it_ends():
+    assert [deadlines.to_deadline_day(march(end)).day for end in ("10T00:00", "10T00:00:00.000001")] == [9, 10]
+
+
+def test_a_pause_takes_its_first_and_last_day_and_one_broken_off_not_the_day_it_ends():
+    assert [deadlines.count_pause_days(march("03T00:30"), date(2026, 3, day)) for day in (3, 5)] == [1, 3]
+    assert [deadlines.count_elapsed_pause_days(march("03T00:30"), march(at)) for at in ("03T23:59", "04T00:00")] == [
+        0,
+        1,
+    ]
+
+
+@pytest.mark.parametrize(
+    ("end", "working", "paused", "resumed"),
+    [
+        pytest.param("03T18:00", None, "10T06:00", "06T15:00", id="hours"),
+        pytest.param("10T00:00", None, "17T00:00", "13T00:00", id="days"),
+        pytest.param("10T00:00", HOLIDAY, "14T00:00", "12T00:00", id="working days"),
+    ],
+)
+def test_a_pause_from_tuesday_noon_until_monday_that_is_broken_off_on_friday(end, working, paused, resumed):
+    at = march("03T12:00")
+    assert deadlines.extend_deadline_for_pause(march(end), at=at, until=date(2026, 3, 9), working=working) == march(
+        paused
+    )
+    assert deadlines.compute_resumed_deadline(march(end), paused_at=at, at=march("06T09:00"), working=working) == march(
+        resumed
+    )
+
+
+@pytest.mark.parametrize(
+    ("end", "was", "now", "expected"),
+    [("15T00:00", "12T00:00", "10T00:00", "13T00:00"), ("05T18:00", "03T12:00", "03T09:30", "05T15:30")],
+)
+def test_an_older_voice_brings_the_end_forward_and_keeps_what_pauses_added(end, was, now, expected):
+    assert deadlines.shift_deadline_to_new_start(march(end), was=march(was), now=march(now)) == march(expected)
+
+
+@pytest.mark.parametrize(
+    ("start", "now", "nearness"),
+    [
+        ("02T00:00", "09T23:59:59", "far"),
+        ("02T00:00", "10T00:00", "soon"),
+        ("02T00:00", "11T23:59:59", "soon"),
+        ("02T00:00", "12T00:00", "late"),
+        ("11T22:00", "11T22:59:59", "far"),
+        ("11T22:00", "11T23:00", "soon"),
+    ],
+)
+def test_a_clock_is_near_in_its_last_fifth_or_hour_and_late_from_its_end(start, now, nearness):
+    assert deadlines.classify_deadline(march("12T00:00"), start=march(start), now=march(now)) == nearness
+    assert deadlines.classify_deadline(None, start=march(start), now=march(now)) == "none"
+
+
+@pytest.mark.parametrize(
+    ("told", "now", "wanted"),
+    [
+        (0, "02T23:59:59", False),
+        (0, "03T00:00", True),
+        (1, "04T23:59:59", False),
+        (1, "05T00:00", True),
+        (2, "09T00:00", True),
+        (3, "31T00:00", False),
+    ],
+)
+def test_each_step_up_hears_after_its_own_hours(told, now, wanted):
+    assert deadlines.is_escalation_due(march("02T00:00"), told, (24, 72, 168), now=march(now)) is wanted
+    assert not deadlines.is_escalation_due(None, told, (24, 72, 168), now=march(now))
+
+
+@pytest.mark.parametrize(
+    ("judged", "window_over", "verdict"),
+    [
+        ("yyy", False, None),
+        ("yyyn", False, "solved"),
+        ("yynn", False, "not_solved"),
+        ("y", True, "solved"),
+        ("yn", True, "not_solved"),
+        ("yyn", True, "solved"),
+        ("", True, "unjudged"),
+    ],
+)
+def test_more_than_half_of_those_who_judged_call_it_solved(judged, window_over, verdict):
+    said = {speaker: mark == "y" for speaker, mark in zip("abcd", judged, strict=False)}
+    assert rounds.compute_verdict("abcd", said | {"did not speak": True}, window_over=window_over) == verdict
+
+
+def test_a_month_runs_from_local_midnight_to_local_midnight():
+    assert (Month(202603).start, Month(202602).end) == (march("01T00:00"), march("01T00:00"))
+    assert [Month(number).following for number in (202611, 202612)] == [202612, 202701]
+    assert Month(202601, "BG/").compared == (Month(202512, "BG/"), Month(202501, "BG/"))
+
+
+@pytest.mark.parametrize(
+    ("text", "number"),
+    [
+        ("2000-01", 200001),
+        ("2999-12", 299912),
+        *((text, 0) for text in ("1999-12", "3000-01", "2026-00", "2026-13", "2026-1", "02026-01")),
+    ],
+)
+def test_a_month_is_read_from_an_address(text, number):
+    assert parse_month(text) == number

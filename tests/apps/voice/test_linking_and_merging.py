@@ -1,0 +1,385 @@
+"""What belongs together: split and undone, unmerged after delivery, the oldest clock, a flood joined by one press."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+
+import pytest
+from django.http import Http404
+from django.test import Client
+
+from mulin.apps.voice.actions import evaluations, intake, linking, unit_actions
+from mulin.apps.voice.actions.intake import Speaker
+from mulin.apps.voice.actions.receipts import Receipt
+from mulin.apps.voice.actions.unit_actions import Photo
+from mulin.apps.voice.models import Commitment, Evaluation, Matter, Voice
+from mulin.apps.voice.queries import voices
+from mulin.apps.voice.rules.matter import Phase
+from mulin.core.gate import Viewer
+from mulin.core.records import checks
+from mulin.core.records.days import to_local_date
+from mulin.core.records.models import Entry
+from mulin.core.refusals import Refusal
+from tests.apps.voice.test_matter_workflow import clean, delivered, heard, holder_of, opened
+from tests.browsers import signed_in
+from tests.world import NOON, World, later, photo
+
+pytestmark = pytest.mark.django_db
+
+
+def split(world: World, number: str, moving: list[str], **more: object) -> Matter:
+    given = {
+        "voices": moving,
+        "title": "单元门关不上",
+        "description": "一单元的门。",
+        "category": "property",
+        "klass": "ordinary",
+        "reason": "说的是门，不是灯",
+        "by": world.worker,
+        "now": later(days=2),
+        **more,
+    }
+    return linking.split_matter(number=number, **given)
+
+
+def three(world: World) -> tuple[str, str, str]:
+    """A matter of three voices; the second was recorded first."""
+    second = heard(world, "门关不上").voice.thread.number
+    first = heard(world, now=later(hours=5), speaker=Speaker(person=world.li)).voice.thread.number
+    third = heard(world, "单元门坏了", now=later(hours=6), speaker=Speaker()).voice.thread.number
+    opened(world, first, now=later(hours=7))
+    for number in (second, third):
+        linking.link_voice_to_matter(voice=number, matter=first, by=world.worker, now=later(hours=8), reason="")
+    return first, second, third
+
+
+def facts(number: str) -> tuple[object, ...]:
+    row = Voice.objects.select_related("words").get(thread__number=number)
+    return row.words.text, row.slip_mac, row.recorded_at, row.heard_at, row.recorded_by
+
+
+def test_some_voices_become_a_matter_of_their_own_and_both_have_their_own_clock(world: World) -> None:
+    first, second, third = three(world)
+    before = [facts(number) for number in (first, second, third)]
+    shared = Matter.objects.get(thread__number=first)
+    assert shared.clock_start == NOON, "the oldest voice governs"
+    new = split(world, first, [second, third])
+    old = Matter.objects.get(thread__number=first)
+    assert (new.thread.number, new.voice_count, new.clock_start) == (second, 2, NOON)
+    assert (old.voice_count, old.clock_start) == (1, later(hours=5))
+    assert old.due_at is not None
+    assert shared.due_at is not None
+    assert old.due_at >= shared.due_at
+    assert [entry.verb for entry in Entry.objects.filter(thread=old.thread).order_by("seq")][-3:] == [
+        "unlinked",
+        "unlinked",
+        "split",
+    ]
+    assert list(Entry.objects.filter(thread=new.thread).order_by("seq").values_list("verb", flat=True))[-1] == "opened"
+    assert [facts(number) for number in (first, second, third)] == before
+    assert clean()
+    linking.merge_matters(number=second, into=first, by=world.worker, now=later(days=3), reason="还是一件")
+    again = Matter.objects.get(thread__number=first)
+    assert (again.voice_count, again.clock_start) == (3, NOON)
+    linking.unmerge_matter(number=second, by=world.worker, now=later(days=4), reason="就是两件")
+    assert Matter.objects.get(thread__number=second).voice_count == 2
+    assert [facts(number) for number in (first, second, third)] == before
+    assert clean()
+
+
+def test_what_cannot_be_split_off(world: World) -> None:
+    first, second, third = three(world)
+    for moving, why in (([], "请勾选"), ([first], "不能单独拆出去"), ([first, second, third], "不能单独拆出去")):
+        with pytest.raises(Refusal, match=why):
+            split(world, first, moving)
+    with pytest.raises(Refusal, match="为什么"):
+        split(world, first, [second], reason=" ")
+    with pytest.raises(Http404):
+        split(world, first, [second], by=world.stranger)
+    elsewhere = heard(world, "另一条").voice.thread.number
+    with pytest.raises(Refusal, match="不在这个事项里"):
+        split(world, first, [elsewhere])
+    assert Matter.objects.count() == 1
+    assert clean()
+
+
+def test_a_climbed_matter_gives_its_height_to_what_is_split_off(world: World) -> None:
+    numbers = three(world)
+    first, second, _third = numbers
+    delivered(world, first, start=20)
+    for number in numbers:
+        by, at = Viewer(slips=frozenset({number})), later(hours=30)
+        evaluations.record_evaluation(voice=number, heard=True, solved=False, satisfied=1, how="slip", by=by, now=at)
+    matter = Matter.objects.get(thread__number=first)
+    assert matter.level > 0
+    new = split(world, first, [second])
+    assert (new.level, new.holder_id) == (matter.level, matter.holder_id)
+    assert clean()
+
+
+def test_a_merged_matter_is_unmerged_after_the_other_was_delivered(world: World) -> None:
+    one, two = heard(world), heard(world, "二楼的灯", now=later(hours=1))
+    a, b = one.voice.thread.number, two.voice.thread.number
+    opened(world, a, now=later(hours=2))
+    opened(world, b, now=later(hours=2))
+    before = [facts(a), facts(b)]
+    linking.merge_matters(number=a, into=b, by=world.worker, now=later(hours=3), reason="同一盏灯")
+    assert Matter.objects.get(thread__number=b).clock_start == NOON
+    worker, there = signed_in("gh-worker", "worker", world.gh), f'href="/desk/matter/{b}/"'
+    assert there in worker.get(f"/desk/matter/{a}/").content.decode()
+    matter = delivered(world, b, start=4)
+    assert matter.phase == Phase.DONE
+    back = linking.unmerge_matter(number=a, by=world.worker, now=later(days=1), reason="是两盏灯")
+    home = Matter.objects.get(thread__number=b)
+    assert (back.phase, back.voice_count, back.clock_start) == (Phase.ASKED, 1, NOON)
+    assert there not in worker.get(f"/desk/matter/{a}/").content.decode()
+    assert back.due_at is not None
+    assert (home.phase, home.voice_count, home.clock_start) == (Phase.DONE, 1, later(hours=1))
+    assert [facts(a), facts(b)] == before
+    evaluations.record_evaluation(
+        voice=b, heard=True, solved=True, satisfied=5, how="slip", by=holder_of(two), now=later(days=2)
+    )
+    assert Matter.objects.get(thread__number=b).outcome == "solved"
+    with pytest.raises(Refusal, match="不是评议的时候"):
+        evaluations.record_evaluation(
+            voice=a, heard=True, solved=True, satisfied=5, how="slip", by=holder_of(one), now=later(days=2)
+        )
+    assert clean()
+
+
+def test_a_merge_never_puts_an_answer_off(world: World) -> None:
+    lamp, cable = (heard(world, words).voice.thread.number for words in ("灯不亮", "电线掉下来了"))
+    opened(world, lamp)
+    opened(world, cable, klass="danger")
+    due = Matter.objects.get(thread__number=cable).due_at
+    with pytest.raises(Refusal, match=f"请反过来：把 {lamp} 并进这一件"):
+        linking.merge_matters(number=cable, into=lamp, by=world.worker, now=later(hours=1), reason="同一根线")
+    assert Matter.objects.get(thread__number=cable).due_at == due
+    linking.merge_matters(number=lamp, into=cable, by=world.worker, now=later(hours=1), reason="同一根线")
+    assert Matter.objects.get(thread__number=cable).due_at == due
+    assert clean()
+
+
+def wrongly_merged(world: World) -> tuple[list[Receipt], str, str]:
+    """Two lamps taken for one: three spoke of the second, one of the first; the second is mended."""
+    slips = [heard(world, f"第{n}盏灯不亮", now=later(minutes=n), speaker=Speaker()) for n in range(4)]
+    a, b = slips[0].voice.thread.number, slips[1].voice.thread.number
+    opened(world, a, now=later(hours=1))
+    opened(world, b, now=later(hours=1))
+    for slip in slips[2:]:
+        linking.link_voice_to_matter(
+            voice=slip.voice.thread.number, matter=b, by=world.worker, now=later(hours=1), reason=""
+        )
+    linking.merge_matters(number=a, into=b, by=world.worker, now=later(hours=2), reason="同一盏灯")
+    delivered(world, b, start=3)
+    return slips, a, b
+
+
+def say(slip: Receipt, at: datetime, *, solved: bool) -> None:
+    number = slip.voice.thread.number
+    evaluations.record_evaluation(
+        voice=number, heard=True, solved=solved, satisfied=4, how="slip", by=Viewer(slips=frozenset({number})), now=at
+    )
+
+
+def test_who_judged_the_wrong_lamp_goes_back_to_her_own_and_the_others_decide(world: World) -> None:
+    slips, a, b = wrongly_merged(world)
+    say(slips[0], later(days=1), solved=False)
+    for slip in slips[1:3]:
+        say(slip, later(days=1), solved=True)
+    with pytest.raises(Refusal, match="请取消合并"):
+        split(world, b, [slips[2].voice.thread.number])
+    back = linking.unmerge_matter(number=a, by=world.worker, now=later(days=2), reason="是两盏灯")
+    home = Matter.objects.get(thread__number=b)
+    assert (back.phase, back.voice_count, back.judged_count) == (Phase.ASKED, 1, 0)
+    assert (home.phase, home.voice_count, home.judged_yes, home.judged_count) == (Phase.DONE, 3, 2, 2)
+    assert Evaluation.objects.count() == 3, "what was said stays"
+    linking.merge_matters(number=a, into=b, by=world.worker, now=later(days=2), reason="还是一盏")
+    assert Matter.objects.get(thread__number=b).judged_count == 3, "undone, it counts as before"
+    with pytest.raises(Refusal, match="已经评过了"):
+        say(slips[0], later(days=2), solved=True)
+    linking.unmerge_matter(number=a, by=world.worker, now=later(days=2), reason="是两盏灯")
+    say(slips[3], later(days=3), solved=False)
+    home.refresh_from_db()
+    assert (home.outcome, home.judged_yes, home.judged_count) == ("solved", 2, 3)
+    assert clean()
+
+
+@pytest.mark.parametrize(
+    ("said", "after"),
+    [
+        ((True, None, None, None), ("closed", "unjudged", 0)),
+        ((True, True, True, False), ("closed", "solved", 3)),
+        ((True, True, False, None), ("open", "", 0)),
+    ],
+)
+def test_what_was_closed_is_counted_again_without_those_who_left(
+    world: World, said: tuple[bool | None, ...], after: tuple[str, str, int]
+) -> None:
+    slips, a, b = wrongly_merged(world)
+    for slip, solved in zip(slips, said, strict=True):
+        if solved is not None:
+            say(slip, later(days=1), solved=solved)
+    evaluations.close_evaluation_windows(now=later(days=20))
+    assert Matter.objects.get(thread__number=b).outcome == "solved"
+    linking.unmerge_matter(number=a, by=world.worker, now=later(days=21), reason="是两盏灯")
+    home = Matter.objects.get(thread__number=b)
+    assert (home.phase, home.outcome, home.judged_count) == after
+    assert Client().get(f"/t/{b}/").status_code == 200
+    assert clean()
+
+
+def test_what_was_promised_before_the_merge_is_promised_again_after_it_is_undone(world: World) -> None:
+    a, b = (heard(world, f"第{n}盏灯").voice.thread.number for n in range(2))
+    for number in (a, b):
+        opened(world, number)
+    unit_actions.accept_matter(number=a, by=world.unit, now=later(hours=1))
+    day = to_local_date(later(days=3))
+    unit_actions.make_commitment(number=a, what="换灯", due=day, by=world.unit, now=later(hours=1))
+    before = Matter.objects.get(thread__number=a)
+    linking.merge_matters(number=a, into=b, by=world.worker, now=later(hours=2), reason="同一盏")
+    back = linking.unmerge_matter(number=a, by=world.worker, now=later(hours=3), reason="不是")
+    assert (back.phase, back.due_at) == (Phase.PROMISED, before.due_at)
+    promise = Commitment.objects.get()
+    unit_actions.deliver_commitment(
+        number=a, commitment=promise.uuid, text="好了", photos=[Photo(photo())], by=world.unit, now=later(hours=4)
+    )
+    assert Matter.objects.get(thread__number=a).phase == Phase.DONE
+    assert clean()
+
+
+def test_a_voice_taken_out_meanwhile_stays_out_and_a_chain_of_merges_opens_from_its_end(world: World) -> None:
+    a, extra, b, c = (heard(world, f"第{n}盏灯").voice.thread.number for n in range(4))
+    for number in (a, b, c):
+        opened(world, number)
+    linking.link_voice_to_matter(voice=extra, matter=a, by=world.worker, now=later(hours=2), reason="")
+    linking.merge_matters(number=a, into=b, by=world.worker, now=later(hours=3), reason="同一件")
+    linking.unlink_voice_from_matter(voice=extra, matter=b, by=world.worker, now=later(hours=4), reason="不是")
+    linking.merge_matters(number=b, into=c, by=world.worker, now=later(hours=5), reason="同一件")
+    with pytest.raises(Refusal, match=f"请先把 {b} 分开"):
+        linking.unmerge_matter(number=a, by=world.worker, now=later(hours=6), reason="不是")
+    linking.unmerge_matter(number=b, by=world.worker, now=later(hours=6), reason="不是")
+    linking.unmerge_matter(number=a, by=world.worker, now=later(hours=7), reason="不是")
+    assert [Matter.objects.get(thread__number=n).voice_count for n in (a, b, c)] == [1, 1, 1]
+    assert Voice.objects.get(thread__number=extra).state == "waiting"
+    assert clean()
+
+
+def flood(world: World, count: int) -> list[str]:
+    return [
+        intake.record_voice(
+            by=Viewer(), now=NOON, words="楼下垃圾站太臭了", channel="web", place=world.gh, with_slip=False
+        ).voice.thread.number
+        for _ in range(count)
+    ]
+
+
+def test_a_thousand_equal_voices_are_one_row_and_one_press_joins_them_all(world: World) -> None:
+    flood(world, 1000)
+    other = heard(world, "楼道灯不亮", now=later(minutes=1)).voice.thread.number
+    elsewhere = intake.record_voice(by=world.clerk, now=NOON, words="楼下垃圾站太臭了", channel="web", place=world.yx)
+    heaps = list(
+        voices.collapse_identical_voices(voices.list_unhandled_voices(world.worker)).values_list(
+            "thread__number", "same"
+        )
+    )
+    assert [same for _number, same in heaps] == [1000, 1]
+    page = signed_in("gh-worker", "worker", world.gh).get("/desk/voices/").content.decode()
+    assert "相同的 1000 条" in page
+    assert '待受理<i class="n">1001</i>' in page
+    first = heaps[0][0]
+    matter = opened(world, first, same=True)
+    assert matter.voice_count == 1000
+    assert Voice.objects.filter(state="linked").count() == 1000
+    assert set(
+        voices.collapse_identical_voices(voices.list_unhandled_voices(world.clerk)).values_list("same", flat=True)
+    ) == {1}
+    elsewhere.voice.refresh_from_db()
+    assert elsewhere.voice.state == "waiting", "the same words elsewhere are another thing"
+    assert Voice.objects.get(thread__number=other).state == "waiting"
+    assert list(checks.run_integrity_checks()) == []
+
+
+def test_named_voices_are_opened_together(world: World) -> None:
+    a, b, c = (heard(world, f"第{n}盏灯不亮").voice.thread.number for n in range(3))
+    with pytest.raises(Http404):
+        opened(world, a, together=[b, "GH-2026-999999-9"])
+    assert Voice.objects.get(thread__number=a).state == "waiting", "all or nothing"
+    assert opened(world, a, together=[b]).voice_count == 2
+    with pytest.raises(Refusal, match="处理过了"):
+        opened(world, c, together=[b])
+    assert clean()
+
+
+def test_one_sender_is_stopped_with_her_words_still_there_and_what_came_before_is_kept(world: World) -> None:
+    client = Client()
+    words = "楼下垃圾站太臭了，天天如此"
+    given = {"community": world.gh.pk, "words": words, "kind": "complaint"}
+    seen = [client.post("/say/", {**given, "key": f"flood-{n}"}) for n in range(40)]
+    assert [answer.status_code for answer in seen].count(302) == Voice.objects.count() == 30
+    assert seen[-1].status_code == 422
+    assert "今天从这里说的太多了" in seen[-1].content.decode()
+    assert words in seen[-1].content.decode()
+
+
+@pytest.mark.parametrize(
+    ("given", "status", "said"),
+    [
+        ({"words": "长" * 50_000}, 422, "一次最多记 20000 个字，现在有 50000 个"),
+        ({"words": "🏮👵🏽‍🦳🇨🇳"}, 302, ""),
+        ({"words": "灯坏了", "name": "13800000000"}, 422, "像是电话号码"),
+        ({"words": "灯坏了", "name": "000-1234 5678"}, 422, "像是电话号码"),
+        ({"words": "灯坏了", "name": "3幢的老李"}, 302, ""),
+    ],
+)
+def test_odd_input_gets_a_clear_answer(world: World, given: dict[str, str], status: int, said: str) -> None:
+    answer = Client().post("/say/", {"community": world.gh.pk, "kind": "complaint", **given})
+    assert answer.status_code == status
+    assert said in answer.content.decode()
+    assert Voice.objects.count() == (status == 302)
+    if status == 422:
+        assert given["words"][:20] in answer.content.decode(), "what was typed is kept"
+
+
+def test_emoji_alone_are_kept_and_find_nothing(world: World) -> None:
+    slip = heard(world, "😀😀😀😀😀")
+    page = signed_in("gh-worker", "worker", world.gh).get(f"/desk/voice/{slip.voice.thread.number}/")
+    assert page.status_code == 200
+    assert "😀😀😀😀😀" in page.content.decode()
+
+
+def test_a_resident_joins_her_own_voice_to_what_is_being_worked_on(world: World) -> None:
+    number = heard(world).voice.thread.number
+    opened(world, number)
+    client = Client()
+    given = {"community": world.gh.pk, "words": "楼道灯不亮，晚上不敢下楼，怕摔", "kind": "complaint", "key": "own"}
+    page = client.post("/say/", given, follow=True)
+    own = Voice.objects.latest("pk")
+    assert "有人说过差不多的事，是同一件吗" in page.content.decode()
+    typed = client.post("/say/alike/", given).content.decode()
+    assert f'class="button button--quiet" href="/t/{number}/"><span>看看办得怎么样' in typed  # does what its words say
+    assert "按“看看办得怎么样”" in typed
+    assert typed.count(f"/t/{number}/") == 1
+    assert "<form" not in typed
+    assert Client().post(f"/said/{own.thread.number}/me-too/", {"number": number}).status_code == 404
+    assert "办完了不能评" in client.get(f"/said/{own.thread.number}/").text
+    assert "办完了不能评" in Client().get("/say/", {"about": number}).text
+    done = client.post(f"/said/{own.thread.number}/me-too/", {"number": number}, follow=True).content.decode()
+    assert f"归在 {number}" in done
+    own.refresh_from_db()
+    assert own.state == "linked"
+    assert own.links.get().reason == linking.SELF_LINK_REASON
+    assert clean()
+
+
+def test_nobody_joins_what_is_done_or_elsewhere(world: World) -> None:
+    number = heard(world).voice.thread.number
+    opened(world, number)
+    here, there = heard(world), heard(world, place=world.yx, by=world.clerk)
+    mine = Viewer(slips=frozenset({here.voice.thread.number, there.voice.thread.number}))
+    with pytest.raises(Refusal, match="别的社区"):
+        linking.link_own_voice(voice=there.voice.thread.number, matter=number, by=mine, now=later(hours=3))
+    delivered(world, number)
+    with pytest.raises(Refusal, match="办完或者了结"):
+        linking.link_own_voice(voice=here.voice.thread.number, matter=number, by=mine, now=NOON + timedelta(days=1))
+    assert clean()

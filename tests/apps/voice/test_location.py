@@ -1,0 +1,78 @@
+"""Where something is, is one thing; where the one who spoke lives is another, and no stranger learns it."""
+
+from __future__ import annotations
+
+import re
+from importlib import import_module
+from types import SimpleNamespace
+
+import pytest
+from django.apps import apps
+from django.db import connection
+from django.test import Client
+
+from mulin.apps.voice.models import Matter, Round, Voice
+from mulin.core.records import checks
+from mulin.core.records.models import Thread
+from tests.apps.voice.test_matter_workflow import heard, opened
+from tests.street_map import facility
+from tests.world import World
+
+pytestmark = pytest.mark.django_db
+WORDS = "楼道灯不亮，二楼"
+DOOR = re.compile(r"[幢/\-\s]\s*201\b")
+
+
+def typed(world: World, words: str = WORDS) -> str:
+    """What a passer-by is shown while she types."""
+    answer = Client().post("/say/alike/", {"community": world.gh.pk, "words": words})
+    return answer.content.decode()
+
+
+def test_a_matter_keeps_of_its_first_speakers_door_the_building(world: World) -> None:
+    number = heard(world, WORDS).voice.thread.number
+    opened(world, number)
+    matter = Matter.objects.get(thread__number=number)
+    assert matter.place == world.door.parent
+    assert {matter.place_path, matter.thread.place_path} == {"BG/GH/3/"}
+    assert {*Round.objects.values_list("place_path", flat=True)} == {"BG/GH/3/"}
+    page = typed(world)
+    assert number in page
+    assert "桂花新村社区" in page
+    assert not DOOR.search(page)
+
+
+def test_matters_of_an_earlier_version_leave_the_door(world: World) -> None:
+    number = heard(world, WORDS).voice.thread.number
+    opened(world, number)
+    elsewhere = heard(world, "水管漏水").voice.thread
+    rows = Matter.objects.filter(thread__number=number)
+    rows.update(place=world.door, place_path=world.door.path)
+    Round.objects.update(place_path=world.door.path)
+    Thread.objects.filter(number=number).update(place_path=world.door.path)
+    assert not DOOR.search(typed(world))
+    migration = import_module("mulin.apps.voice.migrations.0017_matters_without_doors")
+    for _again in range(2):
+        migration.to_the_building(apps, SimpleNamespace(connection=connection))
+        matter = rows.get()
+        assert matter.place == world.door.parent
+        assert {matter.place_path, matter.thread.place_path} == {"BG/GH/3/"}
+    assert {*Round.objects.values_list("place_path", flat=True)} == {"BG/GH/3/"}
+    elsewhere.refresh_from_db()
+    assert elsewhere.place_path == world.door.path, "a voice is read by nobody but those who hear her"
+    assert list(checks.run_integrity_checks()) == []
+
+
+def test_a_thing_on_the_map_is_spoken_about_from_its_own_page(world: World) -> None:
+    bench = facility("rest", "香樟树下的长凳", 40)
+    client, door = Client(), f"/say/?at={bench.uuid}"
+    assert f'href="{door}"' in client.get(f"/nearby/at/{bench.uuid}/").content.decode()
+    page = client.get(door).content.decode()
+    assert 'value="香樟树下的长凳"' in page
+    assert f'value="{world.gh.pk}" selected' in page
+    given = {"community": world.gh.pk, "words": "断了一根", "kind": "complaint"}
+    client.post(door, given | {"where": "香樟树下的长凳，靠河那头", "key": "1"})
+    client.post(door, given | {"where": "菜场门口", "key": "2"})
+    said = Voice.objects.order_by("pk").values_list("where", "lat_e7", "lon_e7")
+    assert list(said) == [("香樟树下的长凳，靠河那头", bench.lat_e7, bench.lon_e7), ("菜场门口", None, None)]
+    assert client.get("/say/?at=nothing").status_code == 200

@@ -1,0 +1,239 @@
+"""Why it is not solved, what was added later and photos reach the unit; what was promised to be private stays so."""
+
+from __future__ import annotations
+
+import re
+from datetime import timedelta
+
+import pytest
+from django.http import HttpResponse
+from django.test import Client
+from django.utils import timezone
+
+from mulin.apps.voice.actions import evaluations, intake, location, matters, unit_actions
+from mulin.apps.voice.actions.location import ProblemLocation
+from mulin.apps.voice.actions.photos import Photo
+from mulin.apps.voice.models import Commitment, Correction, Evaluation, Matter, Voice
+from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
+from mulin.core.records import checks
+from mulin.core.records.days import to_local_date
+from mulin.core.records.models import Attachment, Entry
+from mulin.core.refusals import Refusal
+from tests.apps.voice.test_matter_workflow import delivered, heard, holder_of, opened
+from tests.browsers import signed_in
+from tests.world import World, later, photo
+
+pytestmark = pytest.mark.django_db
+DOOR = re.compile(r"[幢/\-\s]\s*201\b")  # 3 幢 201, 3-201, /3/201/; not the figures of a hash
+REASON, MORE, AGAIN = "雨天还是漏，只修了一半", "二楼也开始漏了", "又漏了，比上次还多"
+
+
+def pictures(number: int) -> list[Photo]:
+    return [Photo(photo(colour)) for colour in ("olive", "navy", "teal", "red")[:number]]
+
+
+def judged(world: World, number: str, **more: object) -> Matter:
+    slip = holder_of(intake.Receipt(Voice.objects.get(thread__number=number), ""))
+    given = {"heard": True, "solved": False, "satisfied": 2, "how": "slip", "comment": REASON, **more}
+    return evaluations.record_evaluation(voice=number, by=slip, now=later(hours=5), **given)  # type: ignore[arg-type]
+
+
+def unit_page(world: World, number: str) -> str:
+    answer: HttpResponse = signed_in("unit-gh-property", None, world.gh).get(f"/unit/matter/{number}/")
+    assert answer.status_code == 200
+    return answer.content.decode()
+
+
+def test_her_reason_is_the_first_thing_the_unit_reads_and_it_answers(world: World) -> None:
+    number = heard(world).voice.thread.number
+    opened(world, number)
+    delivered(world, number)
+    intake.add_voice_supplement(
+        number=number, words=MORE, for_unit=True, by=world.worker, now=later(hours=4), photos=pictures(1), key="m"
+    )
+    assert judged(world, number, for_unit=True, photos=pictures(2)).level == 1
+    page = unit_page(world, number)
+    assert page.index(REASON) < page.index(MORE) < page.index("基本信息")
+    assert "王桂芳" not in page
+    assert "3 幢 201" not in page
+    unit = signed_in("unit-gh-property", None, world.gh)
+    sources = re.findall(r'src="(/say/photo/[^"]+)"', page)
+    assert len(sources) == 3
+    assert {unit.get(one).status_code for one in sources} == {200}
+    for other in (Client(), signed_in("unit-water", None, world.street), signed_in("yx-worker", "worker", world.yx)):
+        assert {other.get(one).status_code for one in sources} == {404}
+    sent = unit.post(f"/unit/matter/{number}/reply/", {"text": "明天再来修另一半", "key": "r"})
+    assert sent.status_code == 302
+    her = Client()
+    assert her.get(f"/slip/{number}/").status_code == 404
+    session = her.session
+    session["slips"] = [number]
+    session.save()
+    mine = her.get(f"/slip/{number}/").content.decode()
+    assert mine.index("明天再来修另一半") < mine.index(REASON)
+    assert {her.get(one).status_code for one in sources} == {200}
+    assert list(checks.run_integrity_checks()) == []
+
+
+def test_what_was_written_before_stays_private(world: World) -> None:
+    """Rows of an earlier version carry no mark that the unit reads them."""
+    number = heard(world, where="三幢二楼").voice.thread.number
+    opened(world, number)
+    delivered(world, number)
+    intake.add_voice_supplement(number=number, words=MORE, by=world.worker, now=later(hours=4))
+    judged(world, number)
+    assert {*Correction.objects.values_list("for_unit", flat=True)} == {False}
+    page = unit_page(world, number)
+    for words in (REASON, MORE, "三幢二楼"):
+        assert words not in page
+    staff = signed_in("gh-worker", "worker", world.gh).get(f"/desk/matter/{number}/").content.decode()
+    for words in (REASON, MORE, "三幢二楼"):
+        assert words in staff
+
+
+def test_a_speaker_takes_her_photos_and_words_along(world: World) -> None:
+    slip = heard(world, photos=pictures(3), where=ProblemLocation("三幢二楼", for_unit=True))
+    number = slip.voice.thread.number
+    opened(world, number)
+    assert "三幢二楼" in unit_page(world, number)
+    assert Attachment.objects.filter(role__in=RESIDENT_PHOTO_ROLES).count() == 3
+    intake.withdraw_voice(number=number, by=holder_of(slip), now=later(hours=2), forget=True)
+    assert not Attachment.objects.filter(role__in=RESIDENT_PHOTO_ROLES).exists()
+    assert "三幢二楼" not in unit_page(world, number)
+    assert list(checks.run_integrity_checks()) == []
+
+
+def test_broken_again_is_read_by_the_unit_and_goes_with_her_words(world: World) -> None:
+    slip = heard(world)
+    number = slip.voice.thread.number
+    opened(world, number)
+    delivered(world, number)
+    judged(world, number, solved=True, comment="")
+    evaluations.reopen_closed_matter(voice=number, text=AGAIN, for_unit=True, by=holder_of(slip), now=later(days=3))
+    assert unit_page(world, number).index(AGAIN) < unit_page(world, number).index("基本信息")
+    intake.withdraw_voice(number=number, by=holder_of(slip), now=later(days=4), forget=True)
+    assert AGAIN not in unit_page(world, number)
+    assert list(checks.run_integrity_checks()) == []
+
+
+def test_a_fourth_photo_is_refused_and_nothing_is_recorded(world: World) -> None:
+    with pytest.raises(Refusal, match="最多 3 张"):
+        heard(world, photos=pictures(4))
+    assert not Voice.objects.exists()
+
+
+def test_no_public_text_names_the_door_of_whoever_spoke(world: World) -> None:
+    number = heard(world).voice.thread.number
+    spoken = ({"description": text} for text in ("3-201 的水管", "3号楼的201", "三幢二楼201室", "3幢，201室"))
+    for words in ({"title": "3幢201漏水"}, *spoken, {"where": "3 幢 201 室"}):
+        with pytest.raises(Refusal, match="不能写反映人的门牌"):
+            opened(world, number, **words)
+    opened(world, number, title="3 幢 202 门口漏水", where="3 幢二楼")
+    with pytest.raises(Refusal, match="不能写反映人的门牌"):
+        unit_actions.report_matter_progress(number=number, text="3幢201修好了", by=world.unit, now=later(hours=2))
+    unit_actions.report_matter_progress(
+        number=number, text="3 幢修好了，2026-3-201 号单", by=world.unit, now=later(hours=2)
+    )
+    assert "3 幢二楼" in Client().get(f"/t/{number}/").content.decode()
+
+
+def test_another_community_takes_a_voice_over_with_its_number_and_clock(world: World) -> None:
+    slip = heard(
+        world,
+        "银杏里菜场门口积水",
+        speaker=intake.Speaker(name="小满"),
+        where=ProblemLocation("3幢门口", for_unit=True),
+    )
+    number, due = slip.voice.thread.number, slip.voice.due_at
+    with pytest.raises(Refusal, match="另一个社区"):
+        location.transfer_voice_to_community(
+            number=number, community=world.gh, text="", by=world.worker, now=later(hours=1)
+        )
+    worker = signed_in("gh-worker", "worker", world.gh)
+    sent = worker.post(f"/desk/voice/{number}/elsewhere/", {"community": world.yx.pk, "text": "是银杏里的菜场"})
+    assert sent.status_code == 302
+    voice = Voice.objects.select_related("thread").get(thread__number=number)
+    assert (voice.place, voice.due_at, voice.thread.place_path) == (world.yx, due, "BG/YX/")
+    assert (voice.address, voice.spot) == ("桂花新村社区 3 幢 201", None), "3幢 of another community is another house"
+    assert worker.get(f"/desk/voice/{number}/").status_code == 404
+    assert signed_in("yx-worker", "worker", world.yx).get(f"/desk/voice/{number}/").status_code == 200
+    her = Client()
+    session = her.session
+    session["slips"] = [number]
+    session.save()
+    assert "转给银杏里社区接着办" in her.get(f"/slip/{number}/").content.decode()
+    with pytest.raises(Refusal, match="不能写反映人的门牌"):
+        opened(world, number, title="3幢201 说菜场积水", by=world.stranger, ask=None)
+    matters.open_matter(
+        number=number, title="菜场门口积水", description="路面低", category="shared", klass="ordinary",
+        by=world.stranger, now=later(hours=2),
+    )  # fmt: skip
+    assert Matter.objects.get().holder.name == "银杏里居委会"
+    assert list(checks.run_integrity_checks()) == []
+
+
+def test_a_worker_writes_down_where_it_is_for_whoever_goes_there(world: World) -> None:
+    number = heard(world).voice.thread.number
+    opened(world, number)
+    assert "没有写明" in unit_page(world, number)
+    location.set_voice_location(number=number, text="厨房水槽下面", at_home=True, by=world.worker, now=later(hours=2))
+    page = unit_page(world, number)
+    assert "厨房水槽下面" in page
+    assert "3 幢 201" in page, "she agreed"
+    assert not DOOR.search(Client().get(f"/t/{number}/").content.decode())
+    assert not DOOR.search("".join(Entry.objects.values_list("payload", flat=True)))
+
+
+def test_her_own_door_typed_as_the_place_is_not_said_to_be_hers(world: World) -> None:
+    where = location.parse_problem_location("3-201 门口", home=world.door)
+    number = heard(world, where=where).voice.thread.number
+    prefilled = signed_in("gh-worker", "worker", world.gh).get(f"/desk/voice/{number}/?do=open").content.decode()
+    assert 'name="where" value="3 幢"' in prefilled
+    opened(world, number)
+    page = unit_page(world, number)
+    assert "3-201 门口" in page
+    assert "反映人家里" not in page
+
+
+def test_on_her_phone_she_says_where_with_photos(world: World) -> None:
+    files = [photo("olive"), photo("navy"), photo("teal"), photo("red")]
+
+    def sent(count: int, **more: object) -> HttpResponse:
+        from django.core.files.uploadedfile import SimpleUploadedFile  # noqa: PLC0415
+
+        chosen = [SimpleUploadedFile(f"{at}.jpg", data) for at, data in enumerate(files[:count])]
+        said = {"community": world.gh.pk, "kind": "complaint", "words": "楼道灯不亮", "where": "3幢楼下", **more}
+        return Client().post("/say/", {**said, "photos": chosen, "key": f"k{count}{len(more)}"})
+
+    refused = sent(4)
+    assert refused.status_code == 422
+    assert "您选了 4 张" in refused.content.decode()
+    assert "楼道灯不亮" in refused.content.decode()
+    assert "请写门牌" in sent(1, at_home="on").content.decode()
+    assert sent(3, door="3-201").status_code == 302
+    voice = Voice.objects.get()
+    assert (voice.where, voice.spot, voice.place, voice.for_unit) == ("3幢楼下", world.door.parent, world.door, True)
+    assert sent(0, door="9-999", at_home="on").status_code == 302
+    unknown = Voice.objects.latest("pk")
+    assert (unknown.address, unknown.where, unknown.place) == ("9-999", "9-999 3幢楼下", world.gh)
+
+
+def test_a_judgement_is_for_one_matter_and_its_photos_too(world: World) -> None:
+    number = heard(world).voice.thread.number
+    opened(world, number)
+    due = to_local_date(timezone.now()) + timedelta(days=2)
+    unit_actions.make_commitment(number=number, what="换灯", due=due, by=world.unit, now=timezone.now())
+    promise = Commitment.objects.get()
+    unit_actions.deliver_commitment(
+        number=number, commitment=promise.uuid, text="好了", photos=pictures(1), by=world.unit, now=timezone.now()
+    )
+    her = Client()
+    session = her.session
+    session["slips"] = [number]
+    session.save()
+    page = her.get(f"/slip/{number}/").content.decode()
+    assert "办这件事的单位会看到这些，看不到您的名字" in page
+    said = {"solved": "no", "heard": "yes", "satisfied": "2", "comment": REASON, "key": "j"}
+    assert her.post(f"/slip/{number}/judge/", said).status_code == 302
+    assert Evaluation.objects.get().for_unit
+    assert REASON in unit_page(world, number)

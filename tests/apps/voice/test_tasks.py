@@ -1,0 +1,58 @@
+"""What a matter asks of workers stands on Today until it is done."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+
+from mulin.apps.voice.actions import matters, unit_actions
+from mulin.apps.voice.rules.deadlines import to_deadline_day
+from mulin.core.gate import Viewer
+from mulin.core.records import tasks as records_tasks
+from mulin.core.refusals import Refusal
+from tests.apps.voice.test_matter_workflow import delivered, heard, opened
+from tests.boundary_values import moment
+from tests.world import World, later
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+def number(world: World) -> str:
+    return opened(world, heard(world).voice.thread.number).thread.number
+
+
+def tasks(viewer: Viewer, days: int) -> dict[str, date]:
+    found = records_tasks.list_open_tasks(viewer, now=later(days=days))
+    return {task.kind.name: task.due for task in found if task.kind.name.startswith("voice.")}
+
+
+def test_a_promise_is_a_task_from_its_day(world: World, number: str) -> None:
+    unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=later(hours=2))
+    assert tasks(world.worker, 2) == tasks(world.stranger, 3) == {}
+    assert tasks(world.worker, 3) == {"voice.promise_due": date(2026, 3, 5)}
+
+
+def test_a_delivered_matter_waits_for_its_judgement(world: World, number: str) -> None:
+    last = to_deadline_day(delivered(world, number).window_ends)
+    assert tasks(world.callback, 1) == tasks(world.worker, 3) == {"voice.judgement": last}
+
+
+def test_who_asked_for_a_later_day_in_a_units_name_does_not_agree_to_it(world: World, number: str) -> None:
+    unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=later(hours=2))
+    unit_actions.propose_commitment_date(
+        number=number, due=date(2026, 3, 9), text="没到货", by=world.worker, now=later(hours=3)
+    )
+    with pytest.raises(Refusal, match="另一位同事"):
+        matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=later(hours=4))
+    assert tasks(world.colleague, 1) == {"voice.later_day": date(2026, 3, 5)}
+    matters.decide_extension_request(number=number, agreed=True, by=world.colleague, now=later(hours=4))
+    assert tasks(world.colleague, 4) == {}
+
+
+def test_a_week_of_holidays_does_not_use_up_the_time_to_judge(world: World, number: str) -> None:
+    matter = unit_actions.explain_cannot_be_done(
+        number=number, text="没有电源", ground="现场情况", by=world.unit, now=moment("2026-09-30 10:00")
+    )
+    assert matter.window_ends == moment("2026-10-14 00:00")

@@ -1,0 +1,59 @@
+"""A council that follows its procedure, called through the real actions."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from typing import Any
+from uuid import UUID
+
+from mulin.core.meetings import actions
+from mulin.core.meetings.models import Meeting
+from mulin.core.people.actions import add_person
+from mulin.core.people.models import Person
+from tests.core.street_setup import NOW, SYSTEM, Street, build
+
+START = NOW + timedelta(days=4, hours=9)  # seven in the evening
+
+
+def at(minutes: float) -> datetime:
+    return START + timedelta(minutes=minutes)
+
+
+@dataclass
+class Hall:
+    """A meeting and who may decide there."""
+
+    town: Street
+    number: str
+    people: list[Person]
+    seats: dict[Person, UUID]
+
+    @property
+    def row(self) -> Meeting:
+        return Meeting.objects.select_related("thread", "convenor").get(thread__number=self.number)
+
+    def does(self, name: str, moment: datetime, /, **facts: Any) -> Any:
+        """One action of the secretary at a moment."""
+        return getattr(actions, name)(number=self.number, by=self.town.secretary, now=moment, **facts)
+
+    def come(self, *people: Person, minute: float = -5) -> None:
+        for person in people:
+            self.seats[person] = self.does("sign_in", at(minute), person=person).uuid
+
+
+def council(members: int = 21, procedure: str = "council", *, posted: bool = True) -> Hall:
+    """Wanted, called, with everybody listed; the notice hangs in time."""
+    town = build()
+    opened = actions.create_meeting(
+        procedure=procedure, title="停车怎么停", place=town.gh, convenor=town.committee, by=town.secretary, now=NOW
+    )
+    hall = Hall(town, opened.thread.number, [], {})
+    hall.people = [add_person(name=f"成员{n}", place=town.door, by=SYSTEM, now=NOW) for n in range(members)]
+    hall.does("add_item", NOW, title="北门装道闸")
+    hall.does("call", NOW, starts_at=START, room="二楼")
+    hall.does("enlist", NOW, lines=[actions.NewRollLine("member", person) for person in hall.people])
+    hall.does("send_material", NOW, order=1, text="两种道闸的报价")
+    if posted:
+        hall.does("post_notice", NOW, posted_at=NOW, where="东门宣传栏")
+    return hall

@@ -1,0 +1,86 @@
+"""Agenda items and sign-ins that were entered by mistake."""
+
+from __future__ import annotations
+
+from uuid import uuid4
+
+import pytest
+
+from mulin.apps.deliberation import actions as room
+from mulin.apps.deliberation.queries.attendees import get_attendee_by_name, list_room_attendees
+from mulin.apps.deliberation.queries.room import load_room_state
+from mulin.apps.deliberation.rules.vote_counts import find_vote_invalidity
+from mulin.apps.voice.actions import intake, matters
+from mulin.apps.voice.actions.intake import Speaker
+from mulin.core.meetings import actions, queries
+from mulin.core.meetings.rules.tally import ChannelCount
+from mulin.core.notifications import actions as notifications
+from mulin.core.notifications.models import Notification
+from mulin.core.records import checks
+from mulin.core.refusals import Refusal
+from tests.core.meetings.council_setup import NOW, at, council
+from tests.world import NOON, build, later
+
+pytestmark = pytest.mark.django_db
+
+
+def test_other_words_than_those_on_the_wall_are_not_voted_on() -> None:
+    hall = council(3, posted=False)
+    hall.does("correct_item", NOW, order=1, title="南门装道闸")
+    hall.does("add_item", NOW, title="写错了")
+    hall.does("strike_item", NOW, order=2, reason="写错了")
+    hall.does("post_notice", NOW, posted_at=NOW, where="东门")
+    with pytest.raises(Refusal, match="仅有的"):
+        hall.does("strike_item", NOW, order=1, reason="不想议")
+    for title, unannounced in (("南门不装道闸", True), ("南门装道闸", False)):
+        hall.does("correct_item", at(-60), order=1, title=title)
+        assert queries.load_meeting_state(hall.row).items[1].unannounced == unannounced
+    assert hall.does("add_item", NOW, title="再一项").order == 3
+    assert not list(checks.run_integrity_checks())
+
+
+def test_a_vote_that_rested_on_somebody_who_never_came_is_questioned() -> None:
+    hall = council(3)
+    never, mover, seconder = hall.people
+    act = uuid4()
+    hall.does("sign_in", at(-5), person=never, act=act)
+    hall.come(mover, seconder)
+    hall.does("open_session", at(0))
+    how = {"number": hall.number, "by": hall.town.secretary, "now": at(5)}
+    motion = room.propose_motion(item=1, text="装", mover=hall.seats[mover], **how).uuid
+    room.second_motion(motion=motion, seat=hall.seats[seconder], **how)
+    room.close_debate(motion=motion, **how)
+    room.record_vote_count(motion=motion, counts=[ChannelCount("hand", 3, 0, 0)], **how)
+    with pytest.raises(Refusal, match="议起来了"):
+        hall.does("correct_item", at(6), order=1, title="别的")
+    with pytest.raises(Refusal, match="有人来过"):
+        hall.does("strike_sign_in", at(6), seat=hall.seats[mover])
+    hall.does("strike_sign_in", at(6), seat=act)
+    state = queries.load_meeting_state(hall.row)
+    assert find_vote_invalidity(state, load_room_state(hall.row).motions[str(motion)])
+    people = list_room_attendees(hall.row, state, hall.town.secretary, at(6))
+    assert ([one.n for one in people], get_attendee_by_name(people, "3").name) == ([2, 3], seconder.name)
+    with pytest.raises(Refusal, match="已经去掉"):
+        hall.does("sign_in", at(7), person=never, act=act)
+    assert not list(checks.run_integrity_checks())
+
+
+@pytest.mark.parametrize("heard", [False, True])
+def test_who_was_called_for_a_mistyped_number_need_not_come(*, heard: bool) -> None:
+    world = build()
+    how, said = {"by": world.clerk, "now": later(minutes=1)}, Speaker(person=world.wang)
+    slip = intake.record_voice(
+        words="灯坏了", channel="counter", place=world.door, speaker=said, by=world.worker, now=NOON
+    )
+    hers = slip.voice.thread.number
+    matters.open_matter(number=hers, title="灯坏了", description="楼道", category="other", klass="ordinary", **how)
+    number = actions.create_meeting(kind="talk", title="说说", place=world.gh, by=world.clerk, now=NOON).thread.number
+    actions.add_agenda_item(number=number, title="停车", about=hers, **how)
+    actions.call_meeting(number=number, starts_at=later(days=9), room="二楼", **how)
+    waiting = Notification.objects.filter(about=number, done_at=None).values_list("text", flat=True)
+    if heard:
+        notifications.record_contact_attempt(numbers=[hers], reached=True, **how)
+    actions.correct_agenda_item(number=number, order=1, title="停车", **how)
+    assert ["不用专门来" in text for text in waiting.all()] == [True] * heard
+    actions.correct_agenda_item(number=number, order=1, title="停车", about=hers, **how)
+    assert "请您来" in waiting.order_by("pk").last()

@@ -1,0 +1,228 @@
+"""Nothing is cut: a message fits a template whole, or a worker passes it on."""
+
+from __future__ import annotations
+
+import json
+import re
+from datetime import timedelta
+from typing import Any
+
+import pytest
+from django.test import Client
+
+from mulin.apps.mediation import actions as mediation
+from mulin.apps.voice.actions import unit_actions
+from mulin.core.notifications import actions, backends, delivery_records, kinds, links, private_notices
+from mulin.core.notifications.gateways.aliyun import AliyunSms
+from mulin.core.notifications.gateways.wechat import OfficialAccount
+from mulin.core.notifications.message import VARIABLES
+from mulin.core.notifications.models import Channel, Notification, Pace
+from mulin.core.notifications.template_fields import TemplateKind
+from mulin.core.records.models import Entry
+from mulin.project import cli, gateway_check
+from mulin.project.upkeep import alerts
+from tests.child_processes import ROOT
+from tests.core.notifications.test_date_changes import Course, lines
+from tests.core.notifications.test_delivery import at, work
+from tests.core.notifications.test_gateways import OPENID, Provider, news, provider, world  # noqa: F401 - fixtures
+from tests.world import World
+
+# ruff: noqa: F811
+LIFT = "换线，那天上午停电两小时，请不要坐电梯，有急事请打物业的电话"
+
+
+def choose(world: World, way: str) -> None:
+    actions.set_notification_preference(
+        person=world.wang, way=way, address=OPENID, pace=Pace.ONCE, by=world.worker, now=at(9)
+    )
+
+
+def values(sent: dict[str, Any]) -> dict[str, str]:
+    if "TemplateParam" in sent:
+        return json.loads(sent["TemplateParam"])
+    return {name: one["value"] for name, one in sent["data"].items()}
+
+
+def tell(world: World, text: str) -> None:
+    private_notices.queue_personal_notes([private_notices.PersonalNote(world.wang, "JY-1", text)], now=at(10))
+    work(at(10))
+
+
+def test_what_does_not_fit_opens_a_page_and_waits_until_she_has_read_it(
+    world: World, provider: Provider, settings: Any, client: Client
+) -> None:
+    settings.MULIN_GATEWAYS["MULIN_WECHAT_VARIABLES"] = "character_string1:number,thing2:news,time3:time"
+    number = news(world, Channel.WECHAT)
+    unit_actions.report_matter_progress(number=number, text=LIFT, by=world.unit, now=at(11))
+    work(at(11))
+    assert values(provider.sent[-1])["thing2"] == "楼道灯：报告进展，另有说明"
+    assert [line.words for line in lines(world, at(11))] == [f"“楼道灯”：报告进展。{LIFT}。"]
+    path = provider.sent[-1]["url"].removeprefix("http://127.0.0.1:8000")
+    page = client.get(path)
+    assert LIFT in page.text
+    assert len(lines(world, at(11))) == 1
+    unit_actions.report_matter_progress(number=number, text="改到下午", by=world.unit, now=at(12))
+    work(at(12))  # it fits, but the worker must not say the older news last
+    assert [len(line.texts) for line in lines(world, at(12))] == [2]
+    assert client.post(path, {"said": page.context["said"]}).status_code == 302
+    assert [line.words for line in lines(world, at(12))] == ["“楼道灯”：报告进展。改到下午。"]
+
+
+def test_a_link_opens_nothing_when_altered_old_or_somebody_elses(
+    world: World, client: Client, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    tell(world, "书到了")
+    private_notices.queue_personal_notes([private_notices.PersonalNote(world.wang, "JY-2", "别的事")], now=at(10))
+    path = links.build_message_path(Notification.objects.get(about="JY-1"))
+    assert ["书到了" in client.get(path).text, "别的事" in client.get(path).text] == [True, False]
+    assert "书到了" not in client.get(f"{path}x").text
+    Notification.objects.update(person=world.li)
+    assert "书到了" not in client.get(path).text
+    Notification.objects.update(person=world.wang)
+    monkeypatch.setattr(links, "LINK_LIFETIME", timedelta(seconds=-1))
+    assert "过期了" in client.get(path).text
+
+
+def test_a_template_of_its_own_gets_typed_fields(world: World, provider: Provider, settings: Any) -> None:
+    settings.MULIN_GATEWAYS |= {
+        "MULIN_WECHAT_TEMPLATE_MOVED": "moved",
+        "MULIN_WECHAT_VARIABLES_MOVED": "thing1:title,time2:was,time3:when,thing4:place,thing5:note,phrase6:event",
+    }
+    choose(world, Channel.WECHAT)
+    course = Course(world, 10)
+    course.move(9, 10, "西门")
+    work(course.now)
+    (sent,) = provider.sent
+    assert (sent["template_id"], lines(world, course.now)) == ("moved", [])
+    assert values(sent) == {
+        "thing1": "剪纸",
+        "time2": "2026-03-10 15:00",
+        "time3": "2026-03-10 09:00~10:00",
+        "thing4": "西门",
+        "thing5": "有事",
+        "phrase6": "改时间了",
+    }
+
+
+def test_the_general_template_names_the_course(world: World, provider: Provider) -> None:
+    choose(world, Channel.SMS)
+    course = Course(world, 10)
+    course.cancel(1)
+    work(course.now)
+    assert (values(provider.sent[0])["news"], lines(world, course.now)) == ("剪纸：3月10日15:00不办了。停电", [])
+
+
+@pytest.mark.parametrize(
+    "text", ["请看 https://a.example/x", "请看qinghe.gov.cn", "请看10.0.0.1", "请打13800000001", "长" * 36]
+)
+def test_what_an_sms_variable_may_not_hold_goes_to_a_worker(world: World, provider: Provider, text: str) -> None:
+    choose(world, Channel.SMS)
+    tell(world, text)
+    assert values(provider.sent[0]) == {"no": "JY-1", "news": "有新消息，社区会联系您"}
+    assert [line.words for line in lines(world, at(10))] == [text]
+
+
+@pytest.mark.parametrize(
+    ("name", "longest", "wrong"),
+    [
+        ("thing2", "长" * 20, "长" * 21),
+        ("character_string1", "A-" * 16, "编号"),
+        ("phrase3", "改时间了啊", "3点"),
+        ("short_thing4", "12345", "123456"),
+        ("time5", "2026-03-10 09:00~10:00", "-"),
+        ("phone_number6", "0512-00000000", "无"),
+    ],
+)
+def test_the_types_of_wechat(name: str, longest: str, wrong: str) -> None:
+    assert [OfficialAccount.accepts(name, "news", value) for value in (longest, wrong)] == [True, False]
+
+
+@pytest.mark.parametrize("back_end", ["aliyun", "console"])
+def test_nothing_of_a_mediation_goes_by_sms(
+    world: World, provider: Provider, settings: Any, capfd: pytest.CaptureFixture[str], back_end: str
+) -> None:
+    settings.MULIN_SMS = back_end
+    choose(world, Channel.SMS)
+    parties = {"first": world.wang, "second": "老周", "mediator": "吴调解"}
+    case = mediation.open_mediation_case(place=world.gh, text="漏水", by=world.clerk, now=at(10), **parties)
+    work(at(10))
+    sent = str([values(one) for one in provider.sent]) + capfd.readouterr().err
+    assert "社区会联系您" in sent
+    assert not [word for word in ("调解", "纠纷", case.thread.number) if word in sent]
+    assert "调解" in lines(world, at(10))[0].words
+
+
+@kinds._kinds.override(clear=True)
+def test_the_hook_runs_once_and_only_for_a_message_that_was_heard(world: World) -> None:
+    heard = []
+    kind = kinds.NotificationKind(
+        "test.offer",
+        reword=lambda rows, now: {row.pk: kinds.MessageWording(f"{'长' * 40}{now:%H}点") for row in rows},
+        on_told=lambda row, now: heard.append((row.text[40:], now)),
+    )
+    kinds.register(kind)
+    choose(world, Channel.SMS)
+    private_notices.queue_personal_notes(
+        [private_notices.PersonalNote(world.wang, "BM-1", "轮到您了", kind=kind.name)], now=at(10)
+    )
+    work(at(10))
+    assert (heard, delivery_records.find_first_delivery_time("BM-1", world.wang)) == ([], None)
+    (line,) = lines(world, at(14))
+    actions.record_contact_attempt(numbers=[line.number], reached=True, by=world.worker, now=at(15))
+    private_notices.mark_told_by_worker(["BM-1"], by=world.worker, now=at(16))
+    assert (heard, delivery_records.find_first_delivery_time("BM-1", world.wang)) == ([("15点", at(15))], at(15))
+
+
+@pytest.mark.parametrize("variables", ["count,number,news", "title,time"])
+def test_the_alarm_goes_out_whole_and_without_an_address(
+    provider: Provider, settings: Any, monkeypatch: pytest.MonkeyPatch, variables: str
+) -> None:
+    settings.ALLOWED_HOSTS, settings.MULIN_GATEWAYS["MULIN_SMS_VARIABLES"] = ["mulin.example.cn"], variables
+    monkeypatch.setenv("MULIN_ALERT_TO", "13800000001")
+    trouble = "后台停了：十分钟以上没有动静。时限、校验码和每夜的备份都靠它。连不上 db.example.cn，请看。"
+    monkeypatch.setattr(alerts, "list_grave_problems", lambda _now: [trouble])
+    watcher = alerts.AlertSender()
+    for _minute in range(alerts.CHECK_INTERVAL_MINUTES):
+        watcher.send_due_alerts(at(12))
+    assert [values(one).get("news") or values(one)["title"] for one in provider.sent] == [
+        "后台停了：十分钟以上没有动静。时限、校验码和每夜的备份都靠它",
+        "连不上 （略），请看",
+    ]
+
+
+def test_a_test_message_leaves_no_trace(
+    world: World, provider: Provider, settings: Any, capsys: pytest.CaptureFixture[str]
+) -> None:
+    entries = Entry.objects.count()
+    assert cli.main(["send-test", "13800000001"]) == 0
+    assert values(provider.sent[0])["news"] == "测试消息，不用理会"
+    provider.answers = [{"errcode": 43004}]
+    assert cli.main(["send-test", OPENID, "--form", "moved"]) == 1
+    assert "43004" in capsys.readouterr().err
+    settings.MULIN_EMAIL = "smtp"
+    assert cli.main(["send-test", "li@example.org"]) == 2
+    assert "MULIN_EMAIL_HOST" in capsys.readouterr().err
+    assert (Entry.objects.count(), Notification.objects.count()) == (entries, 0)
+    assert (set(gateway_check.FORMS), set(gateway_check.CHANNELS)) == (
+        set(TemplateKind),
+        set(backends.GATEWAY_SETTINGS),
+    )
+
+
+def test_the_suggested_sms_templates_keep_the_providers_rules_and_carry_their_form(settings: Any) -> None:
+    manual = (ROOT / "docs/gateways.md").read_text(encoding="utf-8")
+    suggested = dict(re.findall(r"^\| `([a-z]+)` \|[^|]*\| `([^`]*\$\{[^`]*)` \|", manual, re.MULTILINE))
+    assert set(suggested) == set(TemplateKind)
+    for form, text in suggested.items():
+        names, suffix = re.findall(r"\$\{(\w+)\}", text), "" if form == TemplateKind.NEWS else f"_{form.upper()}"
+        assert len(names) == len(set(names) & set(VARIABLES))
+        assert all(re.search(r"\w", between) for between in re.split(r"\$\{\w+\}", text)[1:-1]), "adjacent variables"
+        settings.MULIN_GATEWAYS |= {
+            f"MULIN_SMS_TEMPLATE{suffix}": form,
+            f"MULIN_SMS_VARIABLES{suffix}": ",".join(names),
+        }
+    fitted = [
+        AliyunSms(Channel.SMS).fit(gateway_check.build_test_message("13800000001", form, at(10)))
+        for form in TemplateKind
+    ]
+    assert [(one.form, one.whole) for one in fitted] == [(form, True) for form in TemplateKind]

@@ -1,0 +1,212 @@
+"""A resident's particulars and identity number: on her page, in a merge, in her copy, and under another key."""
+
+from datetime import date
+
+import pytest
+from django.utils import timezone
+
+from mulin.core.access.models import Look
+from mulin.core.gate import SYSTEM
+from mulin.core.people import actions, encryption, erasure, personal_data
+from mulin.core.people.actions.marks import add_resident_mark
+from mulin.core.people.actions.personal_details import set_identity_number, update_particulars
+from mulin.core.people.data_handovers import list_data_handovers, log_data_handover
+from mulin.core.people.duplicates import list_duplicate_pairs
+from mulin.core.people.identity_numbers import list_numbers_under_old_keys
+from mulin.core.people.models import Handover, IdentityNumber, Mark, Merge, Person
+from mulin.core.refusals import Refusal
+from mulin.project.checking import database
+from mulin.project.tick import run_minute_tick
+from tests import world as worlds
+from tests.browsers import signed_in
+from tests.sample_residents import build_roll
+from tests.world import NOON
+
+HOW = {"by": SYSTEM, "now": NOON}
+SHEN, OTHER = "990101193503080124", "99010119350308028X"
+
+
+@pytest.fixture
+def world(db):
+    return worlds.build()
+
+
+@pytest.fixture
+def roll(world):
+    return build_roll(world)
+
+
+@pytest.fixture
+def worker(world):
+    return signed_in("gh-worker", "worker", world.gh)
+
+
+def url(person, rest=""):
+    return f"/desk/people/{person.uuid}/{rest}"
+
+
+def read_number(person):
+    row = IdentityNumber.objects.filter(person=person).first()
+    return row and encryption.decrypt_identity_number(row)
+
+
+def test_the_number_is_shown_only_on_a_press_which_is_logged(roll, worker):
+    shen = roll["shen91"]
+    for rest in ("", "number/", "particulars/", "edit/"):
+        assert SHEN not in worker.get(url(shen, rest)).text
+    assert worker.get(url(shen, "number/show/")).status_code == 405
+    assert not Look.objects.filter(field="identity").exists()
+    shown = worker.post(url(shen, "number/show/"))
+    assert SHEN in shown.text
+    assert "no-store" in shown["Cache-Control"]
+    assert list(Look.objects.filter(field="identity").values_list("subject", "purpose")) == [
+        (shen.uuid, "办事时核对身份")
+    ]
+
+
+def test_a_number_fills_in_birth_date_and_sex(world, worker):
+    her = actions.add_person(name="沈桂英", place=world.door, birth_year=1935, **HOW)
+    page = worker.post(url(her, "number/"), {"number": " 990101 19350308 0124"}, follow=True).text
+    assert "按号码填入了：1935-03-08 生，女。" in page
+    assert Person.objects.values_list("birth_date", "sex").get(pk=her.pk) == (date(1935, 3, 8), "female")
+
+
+@pytest.mark.parametrize(("right", "stored"), [("number", (date(1935, 3, 8), 1935)), ("record", (None, 1944))])
+def test_a_number_that_disagrees_is_asked_about(world, worker, right, stored):
+    her = actions.add_person(name="沈桂英", place=world.door, birth_year=1944, **HOW)
+    asked = worker.post(url(her, "number/"), {"number": SHEN})
+    assert (asked.status_code, read_number(her)) == (422, None)
+    assert "身份证号里的出生日期是 1935-03-08，档案里是 1944。" in asked.text
+    assert "以身份证号为准，同时更正档案" in asked.text
+    worker.post(url(her, "number/"), {"number": SHEN, "right": right})
+    assert Person.objects.values_list("birth_date", "birth_year").get(pk=her.pk) == stored
+    assert read_number(her) == SHEN
+
+
+@pytest.mark.parametrize(
+    ("typed", "why"),
+    [
+        ("990101********0124", "被遮住了"),
+        ("990101193503080125", "校验位对不上"),
+        ("99010119350308012", "这里有 17 位"),
+        ("990101193503080000", "被表格当成了数字"),
+        ("990101350230012", "出生日期不存在"),
+        ("护照E1234567", "只有数字"),
+        (SHEN, "已经登记给沈桂英"),
+    ],
+)
+def test_a_wrong_number_is_refused_with_its_cause(roll, worker, typed, why):
+    page = worker.post(url(roll["jiang"], "number/"), {"number": typed})
+    assert (page.status_code, why in page.text, read_number(roll["jiang"])) == (422, True, None)
+
+
+def test_a_number_can_be_deleted(roll, worker):
+    worker.post(url(roll["lu"], "number/?do=remove"), {"do": "remove"})
+    assert (read_number(roll["lu"]), Person.objects.get(pk=roll["lu"].pk).birth_date) == (None, date(1946, 6, 30))
+
+
+def test_particulars_are_edited_and_a_day_against_the_number_is_asked_about(roll, worker):
+    lu, said = roll["lu"], {"birth_date": "1947-01-02", "sex": "male", "ethnicity": "回族", "hukou_kind": "rural"}
+    asked = worker.post(url(lu, "particulars/"), said)
+    assert (asked.status_code, "仍按这里填的保存" in asked.text) == (422, True)
+    assert worker.post(url(lu, "particulars/"), said | {"despite_number": "on"}).status_code == 302
+    lu.refresh_from_db()
+    assert (lu.birth_year, lu.relation, lu.ethnicity, lu.hukou_kind) == (1947, "", "回族", "rural")
+    assert worker.post(url(lu, "particulars/"), said | {"based_on": "an older one"}).status_code == 422
+    assert "不能写身份证号" in worker.post(url(lu, "particulars/"), said | {"hukou_address": f"六组{SHEN}"}).text
+    assert "不能在今天以后" in worker.post(url(lu, "particulars/"), said | {"birth_date": "2140-01-01"}).text
+
+
+def test_another_year_of_birth_drops_the_day_and_the_same_year_keeps_it(roll):
+    assert actions.update_person(person=roll["lu"], name="陆阿根", birth_year=1946, **HOW).birth_date == date(
+        1946, 6, 30
+    )
+    edited = actions.update_person(person=roll["lu"], name="陆阿根", birth_year=1945, **HOW)
+    assert (edited.birth_year, edited.birth_date) == (1945, None)
+
+
+def test_two_different_numbers_forbid_a_merge(roll):
+    with pytest.raises(Refusal, match="身份证号不同"):
+        actions.merge_people(keep=roll["shen91"], other=roll["shen68"], **HOW)
+    assert not Merge.objects.exists()
+
+
+def test_a_merge_carries_everything_over_and_can_be_taken_back(roll, world):
+    wu = roll["wu"]
+    update_particulars(person=wu, values={"ethnicity": "回族", "hukou_address": "六组"}, **HOW)
+    log_data_handover([wu], recipient="区残联", purpose="核发补贴", columns=["姓名"], viewer=SYSTEM, now=NOON)
+    twin = actions.add_person(name="吴月娥", place=world.door, birth_year=1943, **HOW)
+    add_resident_mark(person=twin, kind="disabled", **HOW)
+
+    def read(person):
+        row = Person.records.get(pk=person.pk)
+        marks = sorted(row.marks.values_list("kind", "value"))
+        return (
+            row.birth_date,
+            row.sex,
+            row.ethnicity,
+            row.hukou_address,
+            read_number(row),
+            marks,
+            len(list_data_handovers(row)),
+        )
+
+    before = read(twin), read(wu)
+    actions.merge_people(keep=twin, other=wu, **HOW)
+    marks = [("dibao", ""), ("disabled", "二级")]
+    assert read(twin) == (date(1943, 1, 20), "female", "回族", "六组", "990101194301200620", marks, 1)
+    actions.unmerge_people(merge=Merge.objects.get(), **HOW)
+    assert (read(twin), read(wu)) == before
+
+
+def test_numbers_decide_who_is_a_possible_duplicate(roll, world):
+    elsewhere = actions.add_person(name="沈桂瑛", place=world.yx, **HOW)
+    set_identity_number(person=elsewhere, number=SHEN, **HOW)
+    namesake = actions.add_person(name="沈桂英", place=roll["shen91"].place, birth_year=1935, **HOW)
+    assert list_duplicate_pairs(world.clerk) == [(roll["shen91"], elsewhere), (roll["shen91"], namesake)]
+    set_identity_number(person=namesake, number=OTHER, **HOW)
+    assert (list_duplicate_pairs(world.clerk), list_duplicate_pairs(world.worker)) == (
+        [(roll["shen91"], elsewhere)],
+        [],
+    )
+
+
+def test_her_copy_has_all_of_it_and_her_erasure_leaves_only_the_count_of_a_handover(roll):
+    wu = update_particulars(person=roll["wu"], values={"ethnicity": "回族", "hukou_kind": "rural"}, **HOW)
+    log_data_handover([wu], recipient="区残联", purpose="核发补贴", columns=["姓名"], viewer=SYSTEM, now=NOON)
+    assert {(row.what, row.text) for part in personal_data.collect_personal_data(wu) for row in part.rows} >= {
+        ("出生日期", "1943-01-20"),
+        ("性别", "女"),
+        ("与户主关系", "配偶"),
+        ("民族", "回族"),
+        ("户籍类别", "农业户口"),
+        ("身份证号", "990101194301200620"),
+        ("登记的情况", "残疾 · 二级"),
+        ("交给别的单位", "交给了区残联，用于核发补贴。内容：姓名"),
+    }
+    erasure.erase_person(person=wu, **HOW)
+    assert (read_number(wu), Mark.objects.filter(person=wu.pk).count()) == (None, 0)
+    assert [(row.count, row.subjects.count()) for row in Handover.objects.all()] == [(1, 0)]
+
+
+def find_key_findings():
+    return [one.code for one in database.check_database(timezone.now()) if one.code.startswith("identity")]
+
+
+def test_the_tick_brings_numbers_under_a_new_key(roll, settings):
+    settings.SECRET_KEY, settings.SECRET_KEY_FALLBACKS = "a new one " * 6, [settings.SECRET_KEY]
+    assert (list_numbers_under_old_keys().count(), find_key_findings()) == (11, ["identity-renewal"])
+    run_minute_tick(timezone.now())
+    settings.SECRET_KEY_FALLBACKS = []
+    assert (read_number(roll["shen91"]), find_key_findings()) == (SHEN, [])
+
+
+def test_without_the_key_everything_else_opens_and_the_page_says_so(roll, world, settings):
+    settings.SECRET_KEY = "a new one " * 6
+    worker, shen = signed_in("gh-worker", "worker", world.gh), roll["shen91"]
+    page = worker.get(url(shen)).text
+    assert ("密钥不在了" in page, "低保" in page, "查看号码" in page) == (True, True, False)
+    assert "没有读得出来的身份证号" in worker.post(url(shen, "number/show/"), follow=True).text
+    assert find_key_findings() == ["identity-key"]
+    worker.post(url(shen, "number/"), {"number": SHEN})
+    assert read_number(shen) == SHEN

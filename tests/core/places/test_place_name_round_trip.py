@@ -1,0 +1,85 @@
+"""Whatever a page calls a place, in either language, leads back to that place, in a field as in a search."""
+
+import pytest
+from django.utils import translation
+from hypothesis import given
+from hypothesis import strategies as st
+
+from mulin.core.gate import SYSTEM
+from mulin.core.places import address, queries
+from mulin.core.places.actions import format_door_name, get_or_create_door
+from mulin.core.places.models import Kind, Place
+from tests.core.street_setup import NOW, build, place
+
+WIDE = str.maketrans({chr(sign): chr(sign + 0xFEE0) for sign in range(0x21, 0x7F)} | {" ": "\u3000"})
+NUMBER = st.integers(1, 99999).map(str)
+
+
+@given(NUMBER, st.sampled_from(["幢", "栋", "号楼", "组", "队"]), st.one_of(st.just(""), NUMBER), NUMBER)
+def test_every_name_of_a_door_is_read_back(building, what, unit, number):
+    unit = unit if what not in {"组", "队"} else ""
+    name = format_door_name(f"{building}{what}", unit, number)
+    written = address.Address(building, number, unit)
+    for text in (
+        name,
+        address.translate_address_name(name),
+        f"{name}。",
+        f" {name} 室".translate(WIDE) if unit else name,
+    ):
+        assert address.parse_address(text) == written, text
+
+
+@pytest.fixture
+def town(db):
+    town = build()
+    for code, name, english in (("A", "桂花南院", "South Yard"), ("B", "桂花北院", "North Yard")):
+        yard = place(town.gh, Kind.COMPOUND, code, name, name_en=english)
+        for number in ("8", "9") if code == "A" else ("8", "10A"):
+            place(yard, Kind.BUILDING, number, f"{number}幢")
+    place(town.gh, Kind.BUILDING, "77", "敬老楼")
+    for text in ("4-2-101", "4-1-101", "桂花南院8-101", "桂花北院8-101", "桂花北院10A-301", "77-201"):
+        town.at(text)
+    town.at("六组1号", town.yx)
+    Place.objects.filter(pk=town.gh.pk).update(name_en="Guihua Estate")
+    return town
+
+
+@pytest.mark.parametrize("language", ["zh-hans", "en"])
+def test_every_title_leads_back_to_its_place(town, language):
+    with translation.override(language):
+        for row in Place.objects.exclude(kind__in=[Kind.STREET, Kind.COMMUNITY, Kind.VILLAGE]):
+            home = queries.get_community_path(row.path)
+            whole = queries.format_full_address(row)
+            for text in (whole, f"{whole}。", whole.translate(WIDE), whole.replace(" ", "")):
+                assert queries.find_place_by_address(home, text) == row, text
+            viewer = town.secretary if home == town.gh.path else town.stranger
+            assert row in queries.search_places(row.title, viewer=viewer, within=home), row.title
+
+
+@pytest.mark.parametrize("text", ["第四幢第一单元第101室", "4幢1单元101房间", "４＃１—１０１"])
+def test_a_door_with_every_word_that_may_stand_in_it(town, text):
+    assert queries.find_place_by_address(town.gh.path, text).path == "BG/GH/4/1-101/"
+
+
+@pytest.mark.parametrize("text", ["七号楼", "7号楼", "7#", "７＃楼", "第七幢", "7 号 楼", "Building 7"])
+def test_a_building_by_whatever_its_number_is_called(town, text):
+    seven = place(town.gh, Kind.BUILDING, "7", "7幢")
+    assert queries.find_place_by_address(town.gh.path, text) == seven
+    assert list(queries.search_places(text, viewer=SYSTEM, within=town.gh.path)) == [seven]
+
+
+def test_a_house_with_a_name_takes_new_doors(town):
+    made = get_or_create_door(community=town.gh, text="敬老楼 202", by=SYSTEM, now=NOW)
+    assert (made.path, made.name) == ("BG/GH/77/202/", "敬老楼202")
+
+
+def test_the_yard_that_is_written_is_the_yard_that_is_meant(town):
+    assert queries.find_place_by_address(town.gh.path, "8-101") is None
+    assert queries.find_place_by_address(town.gh.path, "桂花新村社区桂花北院8-101").path == "BG/GH/B/8/101/"
+    assert queries.find_place_by_address(town.gh.path, "桂花西院8-101") is None
+
+
+def test_parts_from_columns_of_their_own():
+    parts = {("3", "5"): ("3", "5", ""), ("三组", "5号"): ("3", "5", ""), ("3幢", "2单元", "201室"): ("3", "201", "2")}
+    for columns, (building, number, unit) in parts.items():
+        assert address.parse_address(address.join_address_columns(*columns)) == address.Address(building, number, unit)

@@ -1,0 +1,69 @@
+"""The engine's arrays are made once for each version of the map, and say what is not connected."""
+
+from __future__ import annotations
+
+import json
+from datetime import date, timedelta
+
+import numpy as np
+import pytest
+from pytest_django import DjangoAssertNumQueries
+
+from mulin.core.places import walking_network
+from mulin.core.places.models import Place, Survey, WayEdit
+from mulin.engines import reach
+from tests import street_map
+from tests.world import NOON, build
+
+pytestmark = pytest.mark.django_db
+
+
+def test_a_survey_comes_back_as_it_was_stored() -> None:
+    street_map.survey()
+    raw = walking_network.deserialize_walking_network(bytes(Survey.objects.get().data))
+    again = walking_network.deserialize_walking_network(walking_network.serialize_walking_network(raw))
+    assert raw.names == again.names == ("", "桂花路", "台上弄")
+    assert all(
+        np.array_equal(getattr(raw, name), getattr(again, name)) for name in ("lon7", "lat7", "refs", "start", "flags")
+    )
+
+
+def test_a_page_asks_one_question_until_something_changes(
+    django_assert_num_queries: DjangoAssertNumQueries,
+) -> None:
+    street_map.build(build().gh)
+    first = walking_network.load_walking_map(NOON)
+    assert first
+    with django_assert_num_queries(1):
+        assert walking_network.load_walking_map(NOON) is first
+    assert [first.buildings[number] for number, _why in first.doors.report()] == ["BG/GH/88/"]
+    street_map.house(Place.objects.get(path="BG/GH/"), "5", 700)
+    walking_network.invalidate_walking_map()
+    second = walking_network.load_walking_map(NOON)
+    assert second
+    assert second is not first
+    assert "BG/GH/5/" in second.number
+
+
+def test_an_edit_holds_between_its_dates() -> None:
+    street_map.build(build().gh)
+    today = date(2026, 3, 2)
+    spot = street_map.at(450)
+    WayEdit.objects.create(
+        kind="gate",
+        place_path="BG/GH/",
+        points=json.dumps([[spot["lon_e7"], spot["lat_e7"]]]),
+        hours="Mo-Su 06:00-22:00",
+        source="门卫说的",
+        starts_on=today,
+        ends_on=today + timedelta(days=6),
+        set_by="system",
+        set_at=NOON,
+    )
+    walking_network.invalidate_walking_map()
+    counts = []
+    for days in (-1, 0, 6, 7):
+        ground = walking_network.load_walking_map(NOON, day=today + timedelta(days=days))
+        assert ground
+        counts.append(len(reach.gates(ground.net)))
+    assert counts == [0, 1, 1, 0]

@@ -1,0 +1,136 @@
+"""How long archives and logs are kept, and who is asked when archives are due."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import date, timedelta
+from functools import partial
+
+import pytest
+
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.meetings.models import Listed
+from mulin.core.people import personal_data
+from mulin.core.people.models import Person
+from mulin.core.places.models import Place
+from mulin.core.records import archive_disposal, retention
+from mulin.core.records import tasks as records_tasks
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.refusals import Refusal
+from tests.apps.governance.meeting_setup import Sitting
+from tests.browsers import signed_in
+from tests.core.meetings.council_setup import council
+from tests.core.records.test_archive_disposal import DUE, WORDS, answered, night, texts
+from tests.laws.rule import Rule
+from tests.laws.test_petitions import Complaint
+from tests.world import NOON, build
+
+pytestmark = pytest.mark.django_db
+
+
+def may_set(name: str, days: int) -> bool:
+    steward = Viewer(ref="login:steward", grants=(gate.Grant("system.run"),))
+    try:
+        retention.create_retention_rule(
+            kept=retention.find_retention_category(name),
+            days=days,
+            starts_on=to_local_date(NOON),
+            source="区档案局",
+            by=steward,
+            now=NOON,
+        )
+    except Refusal:
+        return False
+    return True
+
+
+def is_due(day: date) -> bool:
+    return bool(retention.list_expired_rows(WORDS, now=start_of_day(day)))
+
+
+RULES = [
+    Rule("a complaint with a result", "30 年", "《村级档案管理办法》附表", is_due, date(2056, 3, 3), date(2056, 3, 2)),
+    Rule(
+        "the least for any complaint", "10 年", "《村级档案管理办法》附表", partial(may_set, "voice.words"), 3653, 3652
+    ),
+    Rule("network logs", "六个月", "《网络安全法》第 23 条", partial(may_set, "access.looks"), 184, 183),
+]
+
+
+def tasks(viewer: Viewer) -> list[tuple[str, str]]:
+    return [
+        (task.kind.name, task.text)
+        for task in records_tasks.list_open_tasks(viewer, now=DUE)
+        if "/archives/" in task.url
+    ]
+
+
+@pytest.mark.parametrize("rule", RULES, ids=str)
+def test_rule(rule: Rule) -> None:
+    world = build()
+    answered(world, "灯坏了")
+    rule.check_shown(signed_in("office-1", "steward", world.street).get("/desk/retention/").text)
+    rule.check()
+
+
+def test_due_archives_ask_for_a_list_and_then_for_a_second_person() -> None:
+    world = build()
+    other = replace(world.clerk, ref="login:other")
+    answered(world, "灯坏了")
+    archive_disposal.record_due_archives(now=NOON)
+    assert not tasks(world.clerk)
+    archive_disposal.record_due_archives(now=DUE)
+    assert tasks(world.clerk) == [("records.appraise", str(WORDS.title))]
+    row = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
+    archive_disposal.record_due_archives(now=DUE)
+    assert (tasks(world.clerk), tasks(other)) == ([], [("records.approve", str(WORDS.title))])
+    archive_disposal.decide_disposal_list(row=row, agreed=True, by=other, now=DUE)
+    assert not tasks(other)
+
+
+def test_a_period_made_longer_saves_what_was_listed() -> None:
+    world = build()
+    answered(world, "灯坏了")
+    row = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
+    archive_disposal.decide_disposal_list(row=row, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE)
+    assert may_set("voice.words", retention.FOREVER)
+    night()
+    assert "灯坏了" in texts()
+
+
+def test_a_local_period_is_shown_with_its_own_source() -> None:
+    assert may_set("care.pairs", 200)
+    shown = signed_in("office-1", "office", build().street).get("/desk/archives/").text
+    assert "200 天" in shown
+    assert "区档案局（本地定的，2026-03-02 起）" in shown
+
+
+def test_somebody_who_was_entitled_and_stayed_away_is_not_forgotten_at_night() -> None:
+    council(members=5)
+    entitled = Person.objects.filter(pk__in=Listed.objects.values("person"))
+    assert entitled.exists()
+    assert not personal_data.exclude_people_with_open_items(entitled).exists()
+
+
+def test_a_shorter_period_does_not_reach_a_formal_complaint_or_a_villages_records() -> None:
+    world, names = build(), retention.find_retention_category("meetings.names")
+    ordinary, soon = answered(world, "灯坏了"), NOON + timedelta(days=4000)
+    Complaint(world)
+    Sitting(world.gh, "council", "member", 1, start=NOON)
+    assert may_set("voice.words", 3653)
+    assert may_set("meetings.names", 1)
+    assert [row.thread.number for row in retention.list_expired_rows(WORDS, now=soon)] == [ordinary]
+    assert retention.list_expired_rows(names, now=soon)
+    Place.objects.filter(pk=world.gh.pk).update(kind="village")
+    assert not retention.list_expired_rows(WORDS, now=soon)
+    assert not retention.list_expired_rows(names, now=soon)
+    assert len(retention.list_expired_rows(WORDS, now=DUE)) == 2
+
+
+def test_the_page_of_an_archive_cites_its_law_and_announces_no_deletion() -> None:
+    typed = {"days": 1, "starts_on": "2099-01-01", "source": "区里", "try": "1"}
+    shown = signed_in("office-1", "steward", build().street).post("/desk/retention/meetings.names/", typed).text
+    assert "必须照办：《档案法》" in shown
+    assert "等人鉴定" in shown
+    assert "今夜会删" not in shown

@@ -1,0 +1,180 @@
+"""The first hour in a real browser: from an empty installation and one spreadsheet to a solved report."""
+
+from __future__ import annotations
+
+import io
+import re
+from datetime import timedelta
+
+import openpyxl
+import pytest
+from django.core.cache import cache
+from django.test import Client
+from django.utils import timezone
+from playwright.sync_api import Page, expect
+
+from mulin.apps.voice.models import Matter
+from mulin.core.access.models import Login, SecondFactor
+from mulin.core.jobs.running import run_next_job
+from mulin.core.people.models import Person
+from mulin.core.records import checks
+from mulin.project.create_admin import create_or_reset_admin
+from tests.core.access.sign_in_steps import code, sign_in
+from tests.pages.test_matter_workflow import begin, carried, send
+from tests.world import photo
+
+PASSWORD = "桂花开了满院香 2026"
+
+
+def build_workbook() -> bytes:
+    """A sheet for each community: one with merged cells and two spellings of an estate, one with groups."""
+    book = openpyxl.Workbook()
+    town = book.active
+    town.title = "桂花社区"
+    for row in (
+        ["姓名", "家庭住址", "出生年份"],
+        ["赵春兰", "桂花园3幢2单元201室", 1948],
+        ["钱秋生", None, 1946],
+        ["孙冬梅", "桂花苑3栋1单元101", 1970],
+        ["李志强", "人民路12号", 1955],
+        ["周小燕", "银河湾三号楼502", 1988],
+    ):
+        town.append(row)
+    town.merge_cells("B2:B3")
+    village = book.create_sheet("荷塘村")
+    for row in (["姓名", "组别", "门牌"], ["吴根宝", "六组", "1号"], ["郑阿娥", "2", "15"]):
+        village.append(row)
+    book.save(file := io.BytesIO())
+    return file.getvalue()
+
+
+def press(page: Page, name: str, role: str = "button") -> None:
+    with page.expect_navigation():
+        page.locator("main").get_by_role(role, name=name, exact=True).first.click()
+    assert page.evaluate("document.documentElement.scrollWidth <= innerWidth"), page.url
+
+
+def type_lines(page: Page, step: str, lines: str) -> None:
+    press(page, step, "link")
+    page.locator("textarea").fill(lines)
+    press(page, "检查")
+    press(page, "保存")
+
+
+def import_residents(page: Page) -> None:
+    press(page, "导入居民名单", "link")
+    press(page, "由我兼任，继续")
+    file = {"name": "居民.xlsx", "mimeType": "application/octet-stream", "buffer": build_workbook()}
+    page.get_by_label("名单文件").set_input_files(file)
+    press(page, "上传并检查")
+    press(page, "全部导入，一个接一个")
+    page.get_by_label("是，都算“桂花园”").check()
+    press(page, "按这些回答重新检查")
+    expect(page.get_by_role("table", name="桂花社区 · 桂花园")).to_contain_text("1、2")
+    press(page, "全部存进去")
+    press(page, "接着检查“荷塘村”")
+    press(page, "全部存进去")
+    press(page, "回到开通清单", "link")
+    assert list(Person.objects.order_by("pk").values_list("place__name", flat=True)) == [
+        "3幢2单元201",
+        "3幢2单元201",
+        "3幢1单元101",
+        "人民路12号",
+        "3号楼502",
+        "6组1号",
+        "2组15号",
+    ]
+
+
+def set_up(page: Page, checklist: str) -> None:
+    type_lines(page, "填写社区和村", "桂花社区 0571-88001234\n荷塘村")
+    import_residents(page)
+    type_lines(page, "填写承办单位", "安和物业 0571-88005678 桂花园")
+    type_lines(page, "填写工作人员", "王芳 书记 桂花社区\n吴明 安和物业 wuming")
+    with page.expect_navigation():
+        page.locator("main .button--primary").click()
+    page.goto(checklist)
+    press(page, "查看常用分工", "link")
+    press(page, "预览")
+    expect(page.locator("main")).to_contain_text("这些小区没有物业，本该物业办的事归居（村）委会：银河湾。")
+    press(page, "保存")
+    press(page, "填写值班电话", "link")
+    page.get_by_label("百果街道").fill("0571-88000000")
+    page.get_by_label("荷塘村").fill("0571-88003333")
+    press(page, "保存")
+    press(page, "备份", "link")
+    press(page, "现在备份")
+    page.goto("about:blank")  # its progress bar would ask the database while the backup reads it
+    while run_next_job(timezone.now):
+        pass
+    page.goto(checklist)
+    expect(page.locator("main")).to_contain_text("8 步做好了 7 步")
+
+
+@pytest.mark.browser
+def test_from_an_empty_installation_to_a_solved_report(live_server, windows, tmp_path, monkeypatch) -> None:
+    monkeypatch.setenv("MULIN_BACKUP_DIR", str(tmp_path / "backups"))
+    cache.clear()
+    url = live_server.url
+    name, first = create_or_reset_admin(
+        name="周敏", username="steward", street_name="百果街道", code="BG", now=timezone.now()
+    )
+    page = windows(live_server, "m", width=1280)
+    page.goto(f"{url}/in/staff/")
+    page.get_by_label("登录名").fill(name)
+    page.locator("[name=password]").fill(first)
+    with page.expect_navigation():
+        page.keyboard.press("Enter")
+    page.locator("[name=password]").fill(PASSWORD)
+    page.locator("[name=again]").fill(PASSWORD)
+    with page.expect_navigation():
+        page.keyboard.press("Enter")
+    if page.url.endswith("/in/second/"):
+        page.locator("[name=code]").fill(code(SecondFactor.objects.get()))
+        page.keyboard.press("Enter")
+    page.wait_for_url(f"{url}/desk/setup/")
+    set_up(page, f"{url}/desk/setup/")
+    administrator = {cookie["name"]: cookie["value"] for cookie in page.context.cookies()}
+
+    page = windows(live_server, "m")
+    page.goto(f"{url}/say/")
+    page.get_by_label("您住在哪个社区").select_option(label="桂花社区")
+    page.get_by_label("您想说的话").fill("门口的路灯不亮了。")
+    page.get_by_label("在哪里").fill("桂花园3幢门口")
+    press(page, "说好了，记下来")
+    number = page.url.split("/")[-2]
+    secret = re.findall(r"\b[0-9A-Z]{4}-[0-9A-Z]{4}\b(?!-)", page.locator("main").inner_text().replace(number, ""))[0]
+
+    page = windows(live_server, "m", cookies=administrator, width=1280)
+    page.goto(f"{url}/desk/setup/")
+    expect(page.locator("main")).to_contain_text("都做好了")
+    page.goto(f"{url}/desk/voice/{number}/")
+    begin(page, "受理")
+    page.get_by_label("标题").fill("路灯不亮")
+    page.get_by_label(re.compile("^说明")).fill("晚上看不见台阶。")
+    page.get_by_label("类别").select_option("shared")
+    send(page, "受理")  # the routing table names the unit
+
+    page = windows(live_server, "m", cookies=carried(sign_in(Client(), Login.objects.get(username="wuming"))))
+    page.goto(f"{url}/unit/matter/{number}/")
+    begin(page, "签收")
+    send(page, "签收")
+    begin(page, "承诺时限")
+    page.get_by_label("承诺内容").fill("换灯")
+    page.get_by_label("承诺办结日期").fill((timezone.localdate() + timedelta(days=2)).isoformat())
+    send(page, "承诺时限")
+    begin(page, "办结")
+    page.get_by_label("办理结果").fill("灯换好了")
+    page.get_by_label("照片或单据").set_input_files({"name": "lamp.jpg", "mimeType": "image/jpeg", "buffer": photo()})
+    send(page, "办结")
+
+    page = windows(live_server, "m")
+    page.goto(f"{url}/slip/?number={number}")
+    page.get_by_label("密码").fill(secret)
+    press(page, "打开")
+    for field, value in (("solved", "yes"), ("heard", "yes"), ("satisfied", "4")):
+        page.locator(f"input[name={field}][value='{value}']").check()
+    press(page, "评好了")
+    assert list(Matter.objects.values_list("phase", "outcome")) == [("closed", "solved")]
+    assert list(checks.run_integrity_checks()) == []
+    cache.clear()

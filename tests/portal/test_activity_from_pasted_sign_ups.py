@@ -1,0 +1,76 @@
+"""Announce a class, take 30 sign-ups from the group and post the draw: at most eight presses, each visit from 待办."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from django.test import Client
+
+from mulin.apps.culture.actions import lottery
+from mulin.apps.culture.models import Activity
+from mulin.core.people.models import Person
+from mulin.core.records.days import record_missing_daily_checksums, to_local_date
+from tests.apps.culture.activity_setup import at, neighbours
+from tests.browsers import signed_in
+from tests.portal.test_everyday_tasks import Walk
+from tests.world import build
+
+pytestmark = pytest.mark.django_db
+
+
+def copy_post(walk: Walk) -> str:
+    return str(walk.page.get_element_by_id(walk.press("button", "复制文字").get("data-copy")).text)
+
+
+def paste_the_list(worker: Client, _number: str, people: list[Person]) -> int:
+    walk = Walk(worker)
+    walk.follow("群里有接龙就贴进来")
+    lines = [f"{n}. {one.name} 3幢201 {one.phone}" for n, one in enumerate(people, 1)]
+    walk.submit("下一步", text="\n".join(["#接龙", "手机课报名", *lines]))
+    walk.submit("确认加入名单")
+    return walk.presses
+
+
+def let_them_scan(worker: Client, number: str, people: list[Person]) -> int:
+    for one in people:
+        said = {"name": one.name, "door": "3-201", "phone": one.phone}
+        assert Client().post(f"/activities/{number}/join/", said).status_code == 302
+    walk = Walk(worker)
+    walk.follow("核对扫码报名")
+    walk.submit("确认")
+    return walk.presses
+
+
+@pytest.mark.parametrize(("take_sign_ups", "presses"), [(paste_the_list, 8), (let_them_scan, 7)])
+def test_from_announcing_to_the_posted_draw(take_sign_ups: Any, presses: int, time_machine: Any) -> None:
+    world = build()
+    people = neighbours(world.door, 30)
+    for n, one in enumerate(people):
+        one.phone = f"139000020{n:02}"
+    Person.objects.bulk_update(people, ["phone"])
+    worker = signed_in("gh-worker", "worker", world.gh)
+    announcing = Walk(worker)
+    announcing.follow("发布活动")
+    when = {"day": str(to_local_date(at(5))), "starts": "9:00", "ends": "11:00", "spot": "二楼"}
+    announcing.submit("发布活动", kind="course", title="手机课", places="20", **when)
+    assert "不用邻里卡" in copy_post(announcing)
+    course = Activity.objects.get()
+
+    taking = take_sign_ups(worker, course.number, people)
+    assert [row.person for row in course.sign_ups.filter(state="entered").order_by("pk")] == people
+
+    closing, night, morning = at(2, 17), at(3, 0.1), at(3, 9)
+    lottery.advance_due_lotteries(now=closing)
+    record_missing_daily_checksums(to_local_date(night), now=night)
+    lottery.advance_due_lotteries(now=night)
+    time_machine.move_to(morning)
+    posting = Walk(signed_in("gh-colleague", "worker", world.gh))
+    posting.follow("张贴抽签结果")
+    post, won = copy_post(posting), sorted(course.sign_ups.filter(state="in").values_list("code", flat=True))
+    assert ("30 位报名，抽 20 个名额" in post, "、".join(won) in post, len(won)) == (True, True, 20)
+    assert announcing.presses + taking + posting.presses == presses
+
+    posting.follow("张贴抽签结果")
+    posting.submit("确认已张贴")
+    assert Activity.objects.get().posted_on == to_local_date(morning)

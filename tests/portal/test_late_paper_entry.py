@@ -1,0 +1,96 @@
+"""Paper that was gathered in time is taken afterwards, and a year that has ended stays readable."""
+
+from __future__ import annotations
+
+from datetime import date, timedelta
+
+import pytest
+from django.urls import reverse
+
+from mulin.apps.culture.actions import sign_ups
+from mulin.apps.surveys.actions import answers, lifecycle
+from mulin.apps.surveys.actions.answers import FilledForm
+from mulin.apps.timebank.actions import claims
+from mulin.apps.voice.actions import evaluations
+from mulin.apps.voice.models import Matter
+from mulin.core.gate import ANONYMOUS
+from mulin.core.records import checks
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Refusal
+from tests.apps.care.town import by_card
+from tests.apps.culture.activity_setup import Class, card, neighbours
+from tests.apps.surveys import surveys
+from tests.apps.timebank.test_earning import confirmed
+from tests.apps.voice.test_rates import Street
+from tests.browsers import signed_in
+from tests.world import World, build, later
+
+
+@pytest.fixture
+def world(db: None) -> World:
+    return build()
+
+
+def test_questionnaires_are_typed_in_until_somebody_closes_the_survey(world: World) -> None:
+    surveys.homes(5)
+    survey = surveys.drawn(world, 6)
+    first, second = surveys.codes(survey)[:2]
+    how = {"number": survey.thread.number, "filled": FilledForm("60-74", {"q1": [1]}), "now": later(days=15)}
+    for door, by, words in (("web", ANONYMOUS, "已经收齐了"), ("phone", world.clerk, "纸质表")):
+        with pytest.raises(Refusal, match=words):
+            answers.record_survey_answer(code=first, door=door, by=by, **how)
+    assert answers.record_survey_answer(code=first, door="paper", by=world.clerk, **how)
+    office = signed_in("office-1", "office", world.street)
+    assert "纸质问卷都收齐、录入了吗" in office.get(f"/desk/survey/{survey.thread.number}/", {"do": "close"}).text
+    lifecycle.close_survey(number=survey.thread.number, by=world.clerk, now=later(days=15))
+    with pytest.raises(Refusal):
+        answers.record_survey_answer(code=second, door="paper", by=world.clerk, **how)
+
+
+@pytest.mark.parametrize(("solved", "phase", "result"), [(True, "closed", "solved"), (False, "open", "not_solved")])
+def test_a_judgement_written_in_time_counts_after_the_window(
+    world: World, *, solved: bool, phase: str, result: str
+) -> None:
+    street = Street(world)
+    number, _voices = street.opened()
+    street.promised(number, later(hours=1))
+    street.done(number, later(days=1))
+    ends = Matter.objects.get().window_ends
+    evaluations.close_evaluation_windows(now=ends)
+    said = {"voice": number, "heard": True, "solved": solved, "satisfied": 3, "by": world.callback}
+    morning = ends + timedelta(hours=9)
+    for wrong in (
+        {"how": "phone", "now": morning},
+        {"how": "paper", "now": morning, "filled_on": to_local_date(ends) + timedelta(days=1)},
+        {"how": "paper", "now": morning + timedelta(days=15)},
+    ):
+        with pytest.raises(Refusal):
+            evaluations.record_evaluation(**said, **wrong)
+    matter = evaluations.record_evaluation(how="paper", now=morning, **said)
+    first = matter.rounds.get(number=1)
+    assert (matter.phase, first.result, first.judged) == (phase, result, 1)
+    assert not list(checks.run_integrity_checks())
+
+
+def test_sign_ups_from_paper_join_the_draw_until_the_night(world: World) -> None:
+    course = Class(world.gh, seats=2)
+    *early, on_paper, walk_in, by_phone, next_day = neighbours(world.door, 7)
+    course.sign(*early)
+    course.close()
+    sign_ups.sign_up_party(party=[on_paper], on_paper=True, **course.how(1, 20, world.worker))
+    sign_ups.sign_up_party(party=[walk_in], **course.how(1, 20, world.worker))
+    sign_ups.sign_up_party(party=[by_phone], on_paper=True, **course.how(1, 20, card(by_phone)))
+    course.draw()
+    sign_ups.sign_up_party(party=[next_day], on_paper=True, **course.how(2, 9, world.worker))
+    assert {row.person for row in course.row.sign_ups.exclude(rank=None)} == {*early, on_paper}
+    assert not list(checks.run_integrity_checks())
+
+
+def test_last_year_stays_on_her_own_page_with_its_certificate(world: World, time_machine) -> None:
+    claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
+    time_machine.move_to(date(2028, 1, 2))
+    browser = by_card(world.li)
+    now, then = (browser.get(reverse("my-year"), {"year": year}).text for year in ("", "2026"))
+    assert ("?year=2026" in now, "上门看望" in now, "上门看望" in then) == (True, False, True)
+    assert browser.post(reverse("timebank:certify"), {"year": "2026"}, follow=True).content.startswith(b"%PDF")
+    assert "我的证明" in browser.get(reverse("my-year"), {"year": "2026"}).text

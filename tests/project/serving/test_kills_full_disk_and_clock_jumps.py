@@ -1,0 +1,123 @@
+"""`mulin serve` under kills, a full disk and a wrong clock: a default restore holds every acknowledged voice."""
+
+from __future__ import annotations
+
+import os
+import resource
+import signal
+import time
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+from dataclasses import replace
+from itertools import count
+from pathlib import Path
+from urllib.parse import parse_qs, urlsplit
+
+import pytest
+
+from tests import schema_dump
+from tests.cluster import cluster, empty_database
+from tests.live_server import PATIENCE, PRODUCTION, Server, children, free_port, started
+from tests.project.homes import Home
+from tests.trust import test_database_restart as postgres
+from tests.trust.servers import Visit
+
+pytestmark = [pytest.mark.soak, pytest.mark.django_db]
+NUMBERS = "from mulin.core.records.models import Thread; print(*Thread.objects.values_list('number', flat=True))"
+MONTH = 30 * 24 * 3600
+ROUND = ("web process", "connection", "web process", "database", "worker", "web process", "connection", "database")
+VICTIMS = (*ROUND, *ROUND, "web", *ROUND[:-1], "everything")
+
+
+class Street:
+    """An installation in production mode, and the numbers that it has given to people."""
+
+    def __init__(self, folder: Path, url: str = "") -> None:
+        self.home, self.port = Home(folder / "home", url, PRODUCTION), free_port()
+        self.home.folder.mkdir(mode=0o700)
+        schema_dump.furnish(self.home.folder, url)
+        self.community = self.home.ask(postgres.PREPARE)
+        self.heard: set[str] = set()
+        self.turns = count(1)
+
+    def say(self) -> int:
+        visit = Visit(self.port, source=f"127.0.1.{next(self.turns)}")
+        answer = visit.send("/say/", {"community": self.community, "words": "灯不亮" * 500, "kind": "complaint"})
+        if answer.location.startswith("/said/"):
+            self.heard.add(answer.location.split("/")[2])
+        return answer.status
+
+    def restores_everything(self, home: Home) -> None:
+        home.succeeds("backup")
+        name = f"restored_{next(self.turns)}"
+        with ExitStack() as stack:
+            url = home.url and stack.enter_context(empty_database(home.url, name))
+            new = replace(self.home, folder=home.folder.with_name(name), url=url)
+            new.succeeds("restore", str(home.folder / "backups"))  # which verifies too
+            assert self.heard
+            assert self.heard <= set(new.ask(NUMBERS).split())
+
+
+def until_it_waits(server: Server) -> None:
+    until = time.monotonic() + PATIENCE
+    while "Mulin waits" not in server.log.read_text(encoding="utf-8"):
+        assert server.process.poll() is None
+        assert time.monotonic() < until
+        time.sleep(0.1)
+
+
+@pytest.mark.postgresql
+def test_two_hundred_kills_of_server_worker_and_database(tmp_path: Path, record_property) -> None:
+    with cluster(durable=True) as url, ExitStack() as stack:
+        street, folder = Street(tmp_path, url), Path(parse_qs(urlsplit(url).query)["host"][0])
+        server = stack.enter_context(started(street.home.env(), street.port, tmp_path / "log"))
+        people = postgres.Neighbours(street.port, street.community, pause=0.4, outages=True)
+        stack.callback(people.end)
+        for turn in range(200):
+            victim = VICTIMS[turn % len(VICTIMS)]
+            people.wait_for_another()
+            time.sleep(0.007 * (turn % 11))
+            if victim == "connection":
+                postgres.kill_one_connection(url)
+            elif victim == "database":
+                postgres.kill_all_of_it(folder)
+            elif victim == "everything":  # a power cut, after which the database comes up late
+                server.kill()
+                postgres.control(folder, "-m", "immediate", "stop")
+                server = stack.enter_context(started(street.home.env(), street.port, server.log))
+                until_it_waits(server)
+                postgres.start(folder)
+            else:
+                os.kill(server.part(victim), signal.SIGKILL)
+            postgres.back(url)
+        people.wait_for_another()
+        assert all(map(postgres.clear, people.end()))
+        street.heard = people.heard()
+        record_property("acknowledged", len(street.heard))
+        street.restores_everything(street.home)
+
+
+@contextmanager
+def little_room(server: Server) -> Iterator[None]:
+    """No file of the server grows beyond a megabyte. Unlike a small file system, this needs no root."""
+    pids = [server.part("web process"), *children(server.process.pid)]
+    before = resource.getrlimit(resource.RLIMIT_FSIZE)
+    for pid in pids:
+        resource.prlimit(pid, resource.RLIMIT_FSIZE, (2**20, before[1]))
+    yield
+    for pid in pids:
+        resource.prlimit(pid, resource.RLIMIT_FSIZE, before)
+
+
+@pytest.mark.once
+def test_a_disk_that_fills_and_a_clock_thirty_days_ahead_and_back(tmp_path: Path) -> None:
+    street = Street(tmp_path)
+    ahead = {**PRODUCTION, "MULIN_TEST_AHEAD": str(float(os.environ["MULIN_TEST_AHEAD"]) + MONTH)}
+    for home in (street.home, replace(street.home, extra=ahead), street.home):
+        with started(home.env(), street.port, tmp_path / "log") as server:
+            server.answers()
+            assert street.say() == 302
+            with little_room(server):
+                assert any(street.say() == 507 for _try in range(60))
+            assert street.say() == 302
+            street.restores_everything(home)

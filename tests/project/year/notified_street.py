@@ -1,0 +1,244 @@
+"""The street of the simulated year, with residents who listen. `find_faults` sets their belief against the tables."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
+from datetime import date, datetime, time, timedelta
+from itertools import cycle
+from typing import Any
+
+from mulin.apps.sharing.actions import cataloguing, stations
+from mulin.apps.sharing.models import Copy
+from mulin.core.gate import SYSTEM
+from mulin.core.jobs import running
+from mulin.core.notifications import actions as notifications
+from mulin.core.notifications import delivery, queries
+from mulin.core.people.actions import add_person
+from mulin.core.people.models import Person
+from mulin.core.records import calendar
+from mulin.core.records.days import ZONE
+from mulin.project.tick import run_minute_tick
+from tests.apps.care.town import seen_by
+from tests.apps.sharing.station_setup import facility
+from tests.project.year.delivery_channels import Network
+from tests.project.year.notified_resident import Date, Listener
+from tests.project.year.street import Street, StuckError
+from tests.project.year.table_auditor import rows
+
+LISTENERS, FRIDAY = 14, 4
+WISHES = (("call", "once"), ("sms", "once"), ("email", "once"), ("visit", "once"), ("sms", "day"), ("email", "week"))
+REASONS = ("老师有事", "修路", "场地那天另有用处，请大家互相转告一声，带好自己的东西，给各位添麻烦了，实在抱歉")
+
+
+def _local(at: datetime) -> datetime:
+    return at.astimezone(ZONE).replace(tzinfo=None)
+
+
+class ListeningStreet(Street):
+    """On a `clear` day every gateway works and everybody answers the telephone; on others little gets through."""
+
+    def __init__(self, seed: int) -> None:
+        super().__init__(seed)
+        self.titles: list[str] = []
+        self.understood: Counter[str] = Counter()
+        self.fates: Counter[str] = Counter()
+        self.clear = False
+        self.meanwhile: list[Callable[[], None]] = []
+        self.owed_apologies: list[tuple[Person, str]] = []
+        self.faults: list[str] = []
+        self._lost: set[tuple[str, int]] = set()
+        self.rooms = [facility(name, self.world.gh, "activity") for name in ("礼堂", "棋牌室", "书画室")]
+        library = facility("图书室", self.world.gh)
+        self.station = stations.open_lending_station(
+            facility=library, group=self.world.committee, by=SYSTEM, now=self.now
+        )
+        self._listeners: dict[str, Listener] = {}
+        self._weekly: set[str] = set()
+        self._people = [one.pk for one in self.residents(self.world.gh)[-LISTENERS:]]
+        for index, (key, (way, pace)) in enumerate(zip(self._people, cycle(WISHES))):
+            phone = f"139000000{index:02}"
+            Person.objects.filter(pk=key).update(phone=phone)
+            self._listeners[phone] = Listener(self.titles, self.understood)
+            self._weekly |= {phone} if pace == "week" else set()
+            self.do(
+                notifications.set_notification_preference,
+                person=Person.objects.get(pk=key),
+                way=way,
+                address=phone,
+                pace=pace,
+            )
+        Network.fate, Network.arrive = self._fate, lambda to, messages: self._listeners[to].hear(messages)
+
+    def _fate(self) -> str:
+        fate = "works" if self.clear else self.dice.choice(("works", "refused", "lost", "unconfirmed"))
+        self.fates[fate] += 1
+        return fate
+
+    def at(self, later: int, hour: int, minute: int = 0) -> datetime:
+        return datetime.combine(self.day(later), time(hour, minute), ZONE)
+
+    def name(self, kind: str) -> str:
+        self.titles.append(f"第{len(self.titles):03}号{kind}")
+        return self.titles[-1]
+
+    def some_reason(self) -> str:
+        return self.dice.choice(REASONS)
+
+    def some_people(self, many: int, *, busy: bool = False) -> list[Person]:
+        here = list(Person.objects.filter(pk__in=self._people, left_on=None).order_by("pk"))
+        expected = {person for person, _title in self._find_truth()} if busy else set()
+        return self.dice.sample([one for one in here if one.phone in expected] or here, many)
+
+    def listener(self, person: Person) -> Listener:
+        return self._listeners[person.phone]
+
+    def add_double(self, person: Person) -> Person:
+        return self.do(add_person, name=person.name, place=person.place, phone=person.phone)
+
+    def add_thing(self, *, room: bool = False, kind: str = "tool") -> Copy:
+        title = self.name("物")
+        more = {"kind": "room", "facility": facility(title, self.world.gh, "activity")} if room else {"kind": kind}
+        return self.do(
+            cataloguing.add_catalogue_item, facts=cataloguing.ItemDetails(title, **more), station=self.station
+        )
+
+    @contextmanager
+    def shown_to(self, person: Person, title: str) -> Iterator[None]:
+        """Who signs up sees the dates as they stand. That is the only thing she learns without a message."""
+        knew = (person.phone, title) in self._find_truth()
+        yield
+        if not knew:
+            self.listener(person).dates[title] = self._find_truth()[person.phone, title]
+            self.listener(person).closed[title] &= self._find_closed()
+
+    def _find_closed(self) -> set[str]:
+        return set(rows("places.Facility", ends_on__lt=self.day()).values_list("name", flat=True))
+
+    def _find_truth(self) -> dict[tuple[str, str], set[Date]]:
+        """By telephone and title, the dates that each person who lives here is expected at."""
+        dates: dict[str, set[Date]] = defaultdict(set)
+        coming = rows("culture.Occasion", cancelled=False, ends_at__gt=self.now)
+        for title, starts, ends, room, spot in coming.values_list(
+            "activity__title", "starts_at", "ends_at", "room__name", "spot"
+        ):
+            dates[title].add(Date(_local(starts), _local(ends), f"{room or ''}{spot}"))
+        called = rows("meetings.Meeting", state="noticed", starts_at__gt=self.now)
+        for title, starts, room in called.values_list("title", "starts_at", "room"):
+            dates[title].add(Date(_local(starts), None, room))
+        kept = rows("sharing.Loan", state="ready", ends_at__gt=self.now)
+        for title, starts, ends in kept.values_list("item__title", "starts_at", "ends_at"):
+            dates[title].add(Date(_local(starts), _local(ends), "图书室"))
+        listed = rows("culture.SignUp", state__in=("in", "offered", "waiting", "entered"), person__left_on=None)
+        concerned = [
+            *listed.values_list("person__phone", "activity__title"),
+            *rows("culture.Activity", leader__left_on=None).exclude(leader=None).values_list("leader__phone", "title"),
+            *rows("notifications.Follow", person__left_on=None).values_list("person__phone", "thread__title"),
+            *rows("sharing.Loan", person__left_on=None).values_list("person__phone", "item__title"),
+        ]
+        return {(phone, title): set(dates[title]) for phone, title in concerned if phone}
+
+    def find_faults(self) -> Iterator[str]:
+        """Where somebody's last knowledge is not the truth. Who wants a weekly digest is asked on Fridays."""
+        now, closed = _local(self.now), self._find_closed()
+        asked = {phone for phone in self._listeners if phone not in self._weekly or now.weekday() == FRIDAY}
+        for (phone, title), truth in sorted(self._find_truth().items()):
+            her, places = self._listeners[phone], {one.place for one in truth}
+            believed = {one for one in her.dates[title] if (one.ends or one.starts) > now}
+            if phone in asked and (believed != truth or her.closed[title] & places != closed & places):
+                wrong = f"{believed - truth} for {truth - believed}, closed {her.closed[title]} for {closed}"
+                yield f"{now} {phone} {title}: {wrong}; {[one for one in her.log if title in one][-5:]}"
+        for person, title in self.owed_apologies:
+            her = self.listener(person)
+            if person.phone in asked and title not in {*her.apologies, *her.answer_by}:
+                yield f"{now} {person.phone} lost {title} untold; {[one for one in her.log if title in one][-5:]}"
+        self.owed_apologies = [pair for pair in self.owed_apologies if pair[0].phone not in asked]
+
+    def _note_lost_turns(self) -> None:
+        """A turn may be lost only after the time that she herself was told."""
+        lapsed = rows("culture.SignUp", state="lapsed").values_list("pk", "person__phone", "activity__title")
+        for key, phone, title in lapsed:
+            if ("place", key) not in self._lost:
+                self._lost.add(("place", key))
+                told = self._listeners[phone].answer_by.pop(title, None)
+                if told is None or told > _local(self.now):
+                    heard = [one for one in self._listeners[phone].log if title in one][-4:]
+                    left = rows("culture.Occasion", activity__title=title, cancelled=False, starts_at__gt=self.now)
+                    self.faults.append(f"{self.now} {phone} lost her turn, {left.count()} dates left: {told} {heard}")
+        for key, phone in rows("sharing.Loan", state="dropped", why="lapsed", item__kind="book").values_list(
+            "pk", "person__phone"
+        ):
+            if ("book", key) not in self._lost:
+                self._lost.add(("book", key))
+                her = self._listeners[phone]
+                if (her.fetch_by or date.max) >= self.day():
+                    self.faults.append(f"{self.now} {phone} lost her book untold")
+                her.fetch_by = None
+
+    def count_lost_turns(self) -> Counter[str]:
+        return Counter(kind for kind, _key in self._lost)
+
+    def _run_clock(self, hour: int, minute: int = 0) -> None:
+        self.now = self.at(0, hour, minute)
+        run_minute_tick(self.now)
+        self._note_lost_turns()
+        self.now += timedelta(minutes=1)
+        delivery.schedule_delivery_if_due(self.now)  # as the next minute's tick would
+        rows("jobs.Job").exclude(kind=delivery.JOB_NAME).delete()  # the night's backup is not what is tried here
+        while running.run_next_job(lambda: self.now):
+            pass
+
+    def _ring(self) -> None:
+        """The worker reads out her list; now and then a plan changes while she is on the telephone."""
+        worker = self.staff[2]
+        for line in sorted(
+            queries.build_recipient_rows(list(queries.list_waiting_recipients(worker)), worker, self.now),
+            key=self._order_calls,
+        ):
+            if reached := self.clear or self.chance(0.3):
+                self._listeners[line.contact.phone].hear(one.text for one in line.texts)
+                if self.meanwhile and not self.clear and self.chance(0.5):
+                    with suppress(StuckError):
+                        self.dice.choice(self.meanwhile)()
+            with suppress(StuckError):
+                self.do(
+                    notifications.record_contact_attempt, worker, numbers=[line.number], reached=reached, said=line.said
+                )
+
+    @staticmethod
+    def _order_calls(line: queries.RecipientRow) -> tuple[Any, ...]:
+        return line.contact.phone, line.texts[0].pk
+
+    def _read_own_page(self) -> None:
+        (person,) = self.some_people(1)
+        unread = queries.list_unread_notifications(queries.list_person_notifications(person), self.now)
+        self.listener(person).hear(one.text for one in unread)
+        self.do(
+            notifications.mark_notifications_read,
+            seen_by(person),
+            person=person,
+            said=notifications.encode_shown_message_ids(unread),
+        )
+
+    def live_a_day(self) -> None:
+        """Nothing is changed and nobody rings on a day off. Gateways send in the morning and in the evening."""
+        works = calendar.get_cached_calendar().is_working_day(self.day())
+        self.clear = works and (self.day().weekday() == FRIDAY or self.chance(0.2))
+        self._run_clock(8, 30)
+        if works:
+            self.meanwhile.clear()
+            self.tell_stories()
+        else:
+            self._calendar[self.day(1)] += self._calendar.pop(self.day(), [])
+        if self.clear:
+            self._run_clock(17)  # what the tick finds is in time for the day's digest
+        self._run_clock(18)
+        if works:
+            self._ring()
+        self._read_own_page()
+        if self.clear:
+            self._run_clock(19)
+            self._ring()
+            self.faults += self.find_faults()
+        self.now = self.at(1, 8)

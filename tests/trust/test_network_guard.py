@@ -1,0 +1,77 @@
+"""The guard that every test runs under; and that no module has what it takes to speak to another machine."""
+
+from __future__ import annotations
+
+import ast
+import socket
+import urllib.request
+from urllib.error import URLError
+
+import pytest
+
+from tests.network_guard import Outbound, stays, watched
+from tests.trust.test_forbidden_code import SOURCE, modules
+
+CLIENTS = {
+    "aiohttp", "ftplib", "http.client", "httpx", "imaplib", "poplib", "requests", "smtplib", "socket", "ssl",
+    "telnetlib", "urllib.request", "urllib3", "websocket", "xmlrpc",
+}  # fmt: skip
+PLUGS = {
+    "core/notifications/gateways/provider.py": "loaded only if the operator names an SMS or WeChat provider",
+    "core/notifications/gateways/smtp.py": "loaded only if the operator names a mail server",
+    "core/storage/s3.py": "loaded only if the operator names an object store",
+    "project/bench/pages/streaming_load.py": "a bench, which asks the servers it started on the loopback address",
+    "project/demo/serving.py": "looks for a free port",
+    "project/district/client.py": "asks the streets that were added, and only where MULIN_DISTRICT is set",
+    "project/serving/command.py": "sees whether its port is free",
+}
+
+
+@pytest.mark.parametrize("host", ["192.0.2.1", "2001:db8::1", "example.org", "10.0.0.1", "0.0.0.1"])
+def test_what_leaves_the_machine_is_refused_and_noted(host: str) -> None:
+    family = socket.AF_INET6 if ":" in host else socket.AF_INET
+    with watched() as tried, socket.socket(family) as plug:
+        with pytest.raises(Outbound):
+            plug.connect((host, 80))
+        with pytest.raises(Outbound):
+            socket.getaddrinfo(host, 80)
+    assert len(tried) == 2
+
+
+def test_what_a_library_swallows_is_noted_too() -> None:
+    with watched() as tried:
+        with pytest.raises(URLError):
+            urllib.request.urlopen("http://192.0.2.1/", timeout=1)
+        assert tried
+
+
+def test_loopback_and_unix_sockets_stay() -> None:
+    assert all(stays(address) for address in (("127.0.0.1", 1), ("::1", 1, 0, 0), ("localhost", 1), "/run/x", b"\0x"))
+    with socket.socket() as server, socket.socket() as client:
+        server.bind(("127.0.0.1", 0))
+        server.listen()
+        client.connect(server.getsockname())
+
+
+def test_this_test_runs_under_the_guard(outbound: list[str]) -> None:
+    with socket.socket() as plug, pytest.raises(Outbound):
+        plug.connect(("192.0.2.1", 80))
+    assert outbound.pop() == "('192.0.2.1', 80)"
+
+
+def imported(text: str) -> set[str]:
+    """Every module a text imports, and the packages these lie in."""
+    names: set[str] = set()
+    for node in ast.walk(ast.parse(text)):
+        if isinstance(node, ast.Import):
+            names |= {alias.name for alias in node.names}
+        elif isinstance(node, ast.ImportFrom) and node.module and not node.level:
+            names |= {node.module, *(f"{node.module}.{alias.name}" for alias in node.names)}
+    return names | {name.partition(".")[0] for name in names}
+
+
+@pytest.mark.once
+def test_no_module_has_the_means_to_go_out() -> None:
+    found = {str(path.relative_to(SOURCE)): CLIENTS & imported(path.read_text("utf-8")) for path in modules()}
+    assert {where for where, names in found.items() if names} == set(PLUGS)
+    assert CLIENTS & imported("from urllib import request")

@@ -1,0 +1,186 @@
+"""No mark, 民族 or identity number reaches a role without their verb, and no number is stored in clear."""
+
+from __future__ import annotations
+
+import gzip
+import io
+import logging
+import re
+import subprocess
+import zipfile
+from collections.abc import Iterator
+from datetime import timedelta
+from pathlib import Path
+
+import pytest
+from django.conf import settings
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.db import connection
+from django.test import Client
+from django.utils import timezone
+
+from mulin.core.access import actions as access
+from mulin.core.access.models import Look
+from mulin.core.gate import SYSTEM
+from mulin.core.people import actions
+from mulin.core.people.actions.marks import delete_resident_mark
+from mulin.core.people.actions.personal_details import remove_identity_number, update_particulars
+from mulin.core.people.data_handovers import log_data_handover
+from mulin.core.people.models import IdentityNumber, Mark, Person
+from mulin.engines import typeset
+from mulin.project.backup import creation
+from mulin.project.backup.backup_folder import BackupFolder, BackupRetention
+from mulin.project.backup.snapshot import locate_postgres_tool
+from tests import world as worlds
+from tests.core.street_setup import client
+from tests.project.homes import new_home, settle
+from tests.project.test_who_sees_what import ALL
+from tests.sample_residents import build_roll
+
+DETAIL, ETHNICITY, HANDED = "甲子二级", "珞巴族", "乙丑补贴"
+WRONG_ROLES = ("steward", "accountant", "election", "callback", "deputy")
+QUERIES = ("", "?export=csv", "?export=xlsx", "?mark=disabled", "?mark.disabled=yes&export=csv", "?do=remove")
+
+
+def unpack(data: bytes) -> Iterator[bytes]:
+    """The bytes, and whatever is packed in them."""
+    yield data
+    if data.startswith(b"\x1f\x8b"):
+        yield from unpack(gzip.decompress(data))
+    elif data.startswith(b"PGDMP"):
+        yield subprocess.run(
+            [locate_postgres_tool("pg_restore"), "--file=-"], input=data, capture_output=True, check=True
+        ).stdout
+    elif data.startswith(b"PK"):
+        with zipfile.ZipFile(io.BytesIO(data)) as archive:
+            for name in archive.namelist():
+                yield from unpack(archive.read(name))
+
+
+def list_addresses(*keys: object) -> Iterator[str]:
+    """Every address about residents that takes nothing or one uuid, and the pages that span apps."""
+    for route, _pattern in ALL:
+        if re.search("people|building|household|looks|rights|card|grid|sheet|import|^desk/$|tasks|^in/|^api/", route):
+            filled = {re.sub(r"<uuid:\w+>", str(key), route) for key in keys}
+            yield from sorted(f"/{one}" for one in filled if "<" not in one and not one.endswith("out/"))
+
+
+@pytest.mark.django_db
+@pytest.mark.full
+@pytest.mark.once
+def test_no_wrong_role_reads_a_mark_or_a_number(monkeypatch: pytest.MonkeyPatch) -> None:
+    world, now = worlds.build(), timezone.now()
+    roll = build_roll(world)
+    wu = update_particulars(person=roll["wu"], values={"ethnicity": ETHNICITY}, by=SYSTEM, now=now)
+    number, mark = roll.numbers["wu"], wu.marks.get(kind="disabled")
+    Mark.objects.filter(pk=mark.pk).update(value=DETAIL, check_due_on=now.date() - timedelta(days=1))
+    log_data_handover([wu], recipient="区残联", purpose=HANDED, columns=["姓名"], viewer=world.worker, now=now)
+    paper: list[str] = []
+
+    def keep_words(name: str, data: object, **_options: object) -> None:
+        paper.append(f"{name} {data!r}")
+        raise typeset.NoFont("not set: only its words count")
+
+    monkeypatch.setattr(typeset, "sheet", keep_words)
+    signs = {
+        number,
+        DETAIL,
+        f">{ETHNICITY}</dd>",
+        f",{ETHNICITY}",
+        HANDED,
+        "为了办事时核对身份",
+        "核实居民标签",
+        ">低保</span>",
+    }
+    addresses = list(list_addresses(wu.uuid, mark.uuid, wu.place.uuid, wu.place.parent.uuid))
+
+    def read(browser: Client) -> set[str]:
+        paper.clear()
+        pages = [browser.post(f"/desk/people/{wu.uuid}/number/show/")]
+        for address in addresses:
+            pages.append(page := browser.get(address))
+            if page.status_code == 200 and address.startswith(("/desk/people/", "/desk/buildings/")):
+                pages += [browser.get(address + query) for query in QUERIES[1:]]
+        for words in (number, DETAIL, "低保", ETHNICITY):
+            for address in ("/desk/people/", "/search/"):
+                assert "吴月娥" not in browser.get(address, {"q": words}).text, (address, words)
+        seen = [data for page in pages for data in unpack(page.getvalue())] + [" ".join(paper).encode()]
+        return {sign for sign in signs if any(sign.encode() in data for data in seen)}
+
+    assert read(client("worker", world.gh)) >= signs - {f",{ETHNICITY}"}, "the walk must be able to find them"
+    wrong = {role: client(role, world.street) for role in WRONG_ROLES}
+    wrong |= {"another community": client("secretary", world.yx), "passer-by": Client(), "her husband": Client()}
+    issued = access.issue_neighbour_card(roll["zhou"], by=SYSTEM, now=now)
+    assert wrong["her husband"].post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code == 302
+    looks = Look.objects.filter(field__in=("identity", "marks", "ethnicity")).count()
+    assert {role: read(browser) for role, browser in wrong.items()} == {role: set() for role in wrong}
+    assert Look.objects.filter(field__in=("identity", "marks", "ethnicity")).count() == looks
+    assert "吴月娥" not in wrong["steward"].get("/desk/people/?mark=disabled").text
+
+
+def dump_database() -> bytes:
+    with connection.cursor() as cursor:
+        rows = []
+        for table in connection.introspection.table_names():
+            cursor.execute(f'SELECT * FROM "{table}"')  # noqa: S608 - the database's own names
+            rows += [
+                bytes(v) if isinstance(v, bytes | memoryview) else str(v).encode()
+                for row in cursor.fetchall()
+                for v in row
+            ]
+    return b"\n".join(rows)
+
+
+@pytest.mark.full
+def test_no_number_stands_in_clear_in_the_database_a_file_the_log_or_a_backup(
+    transactional_db: None, tmp_path: Path, caplog: pytest.LogCaptureFixture
+) -> None:
+    caplog.set_level(logging.DEBUG)
+    world, now = worlds.build(), timezone.now()
+    roll, worker = build_roll(world), client("worker", world.gh)
+    typed, listed, returned = "990101193211020015", "99010119350308028X", "990101195001010018"
+    worker.post(f"/desk/people/{roll['jiang'].uuid}/number/", {"number": typed}, follow=True)
+    worker.post(f"/desk/people/{roll['jiang'].uuid}/number/show/")
+    twin = actions.add_person(name="蒋宝林", place=world.door, by=SYSTEM, now=now)
+    actions.merge_people(keep=twin, other=roll["jiang"], by=SYSTEM, now=now)
+    asked = actions.create_data_request(person=twin, kind="copy", proof="identity", by=world.worker, now=now)
+    actions.grant_copy_request(request=asked, by=world.worker, now=now)
+    actions.add_person(name="严阿娣", place=roll["shen91"].place, birth_year=1935, by=SYSTEM, now=now)
+    rows = f"姓名,门牌,出生年份,身份证号,低保\n严阿娣,1-101,,{listed},是\n错一位,1-102,{returned},,\n"
+    staged = worker.post("/desk/import/people/", {"file": SimpleUploadedFile("名单.csv", rows.encode())})["Location"]
+    columns = {"mapped": "1", "name": "0", "door": "1", "birth_year": "2", "id_card": "3", "whose": "GH"}
+    preview = worker.get(staged, columns).content
+    worker.post(staged, columns)
+    assert Person.objects.filter(name="严阿娣", marks__kind="dibao").exclude(identity_number=None).count() == 1
+    assert IdentityNumber.objects.count() == 13
+    creation.create_backup_set(BackupFolder(tmp_path / "backups"), BackupRetention(), now=now)
+
+    files = [path for top in (tmp_path, Path(settings.MEDIA_ROOT)) for path in top.rglob("*") if path.is_file()]
+    assert {".data", ".problems"} <= {path.suffix for path in files}
+    places = {"database": dump_database(), "log": caplog.text.encode(), "preview": preview}
+    places |= {str(path): b"\n".join(unpack(path.read_bytes())) for path in files}
+    assert any("严阿娣".encode() in data for name, data in places.items() if "backups" in name), "the backup was read"
+    numbers = [typed, listed, returned, *roll.numbers.values()]
+    assert [(name, one) for name, data in places.items() for one in numbers if one.encode() in data] == []
+
+
+READ = """
+from mulin.core.people import encryption
+from mulin.core.people.models import IdentityNumber, Mark
+numbers = [encryption.decrypt(row) for row in IdentityNumber.objects.filter(person__name__in=["陆阿根", "顾秀珍"])]
+print(numbers, Mark.objects.count())
+"""
+
+
+@pytest.mark.full
+def test_a_restore_brings_numbers_and_marks_back_but_not_those_deleted_since(
+    transactional_db: None, tmp_path: Path
+) -> None:
+    roll, shelf, now = build_roll(settle().world), BackupFolder(tmp_path / "backups"), timezone.now()
+    old = creation.create_backup_set(shelf, BackupRetention(), now=now - timedelta(hours=1))
+    remove_identity_number(person=roll["gu"], by=SYSTEM, now=now)
+    delete_resident_mark(mark=roll["lu"].marks.get(), by=SYSTEM, now=now)
+    new = creation.create_backup_set(shelf, BackupRetention(), now=now)
+    with new_home(tmp_path / "new") as home:
+        home.succeeds("restore", str(old.folder), "--keys", str(new.keys), "--to-home", str(home.folder))
+        assert home.ask(READ) == "['990101194606300315'] 11"
