@@ -48,12 +48,12 @@ def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) ->
     assert Voice.objects.count() > 2 * TINY.matters
     assert list(checks.run_integrity_checks()) == []
     more = {}
-    with measuring.after_writing():
+    with measuring.disable_page_caches():
         for route in routes.list_benchmarked_pages(routes.format_today()):
             route.ours()
             route.ours()
             with no_query_per_row():
-                more[f"{route.name}.queries"] = len(measuring.questions(route.ours))
+                more[f"{route.name}.queries"] = len(measuring.capture_sql_queries(route.ours))
     for one in (*OPENED, *LAST, *NAMING):  # other matters are opened now, and so small a town ends before page 500
         few.pop(f"{one}.queries")
         more.pop(f"{one}.queries")

@@ -41,7 +41,7 @@ def build_mark_subquery(*kinds: str, viewer: Viewer, on: date, person: str = "pk
 
     A list filtered by it tells who has the mark, so log the people shown with `read_resident_marks`.
     """
-    rows = Mark.objects.holding(on).filter(viewer.build_scope_filter(SENSITIVE, "person__place_path"))
+    rows = Mark.objects.in_force_on(on).filter(viewer.build_scope_filter(SENSITIVE, "person__place_path"))
     return Exists(rows.filter(person=OuterRef(person), kind__in=kinds))
 
 

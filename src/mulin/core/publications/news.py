@@ -94,7 +94,7 @@ class Story:
     about: tuple[str, ...] = ()
 
 
-Wording = TypeVar("Said", str, tuple[str, str])
+Wording = TypeVar("Wording", str, tuple[str, str])
 StorySource = Callable[[NewsPeriod], Iterable[Story]]
 _story_sources: Registry[str, StorySource] = Registry()
 

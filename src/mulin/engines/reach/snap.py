@@ -147,7 +147,9 @@ def find_pairs_on_same_edge(doors: Snap, points: Snap) -> tuple[Ints, Ints]:
     return door, order[np.repeat(first, count) + place]
 
 
-def compute_same_edge_times(doors: Snap, foot: Footing, points: Snap, goal: Footing, pairs: tuple[Ints, Ints]) -> Ints:
+def compute_same_edge_times(
+    doors: Snap, foot: AccessCosts, points: Snap, goal: AccessCosts, pairs: tuple[Ints, Ints]
+) -> Ints:
     """Return the milliseconds from each home to a point along their common edge, off-way distances included."""
     d, p = pairs
     later = (points.segment[p] > doors.segment[d]) | (

@@ -130,9 +130,12 @@ def bench_import_and_board(rows: int) -> Iterator[Figure]:
         return answer.content
 
     note = f"{ASSETS} assets, {LEASES} leases, {len(came)} rents"
-    with measuring.after_writing():
+    with measuring.disable_page_caches():
         ask()
-        queries_asked, anew = len(measuring.questions(ask)), time_interleaved(15, ours=ask)["ours"].cpu_s * 1e3
+        queries_asked, anew = (
+            len(measuring.capture_sql_queries(ask)),
+            time_interleaved(15, ours=ask)["ours"].cpu_s * 1e3,
+        )
     yield Figure("board.queries", queries_asked, note=note)
     yield Figure("board.anew_ms", anew, "ms", 15, note="for the first who asks after a change")
     yield Figure("board.cpu_ms", time_interleaved(15, ours=ask)["ours"].cpu_s * 1e3, "ms", 15)

@@ -6,6 +6,7 @@ import heapq
 import uuid
 from collections.abc import Callable, Iterator
 from datetime import datetime, time, timedelta
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -55,9 +56,7 @@ class DiarySeeder:
     def seed_entries(self) -> Iterator[datetime]:
         """Write each diary entry and run its follow-up actions, in time order."""
         for index, raw in enumerate(load_diary_entries(self.community)):
-            self._schedule_action(
-                self._get_entry_datetime(raw, 0), lambda now, raw=raw, index=index: self._write_entry(raw, index, now)
-            )  # type: ignore[misc]
+            self._schedule_action(self._get_entry_datetime(raw, 0), partial(self._write_entry, raw, index))
         while self.agenda:
             at, _order, act = heapq.heappop(self.agenda)
             yield at

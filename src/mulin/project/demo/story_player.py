@@ -31,7 +31,7 @@ from mulin.project.demo.schedule import UNSCHEDULED, StoryEvent, pick_heard_time
 from mulin.project.demo.staff import CALLBACK, DemoStaff
 from mulin.project.demo.stories import BadStory, Story, StoryStep, StoryVoice
 
-FORM_TOKEN_PREFIX = "demo"
+FORM_KEY_PREFIX = "demo"
 
 
 @dataclass
@@ -52,7 +52,7 @@ class DemoContext:
 
 def build_story_form_token(story: str, voice: int = 0) -> str:
     """Return the form token of a story's voice, from which its number and receipt secret follow."""
-    return f"{FORM_TOKEN_PREFIX}:{story}:{voice}"
+    return f"{FORM_KEY_PREFIX}:{story}:{voice}"
 
 
 def get_story_number(story: str, voice: int = 0) -> str:
@@ -204,7 +204,7 @@ class StoryPlayer:
             by=self._get_worker(),
             now=self.now,
             ask=self.cast.groups[story.ask],
-            key=f"{FORM_TOKEN_PREFIX}:{story.key}:open",
+            key=f"{FORM_KEY_PREFIX}:{story.key}:open",
         )
         self._update_matter(matter)
 

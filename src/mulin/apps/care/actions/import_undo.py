@@ -19,8 +19,12 @@ ImportedRow = Helper | Assessment | Consent
 
 
 def delete_imported_rows(
-    *, rows: Sequence[ImportedRow], by: Viewer, now: datetime, but: Collection[str] = ()
-) -> dict[int, str]:  # noqa: ARG001
+    *,
+    rows: Sequence[ImportedRow],
+    by: Viewer,
+    now: datetime,  # noqa: ARG001
+    but: Collection[str] = (),
+) -> dict[int, str]:
     """Delete imported rows of one model that nothing uses; return the rows kept, with the model using each."""
     for path in {row.person.place_path for row in rows}:
         require_permission_at(by, CARE_PERMISSION, path)

@@ -20,7 +20,7 @@ class RouteLike(Protocol):
         ...
 
 
-AnyRoute = TypeVar("AnyWay", bound=RouteLike)
+AnyRoute = TypeVar("AnyRoute", bound=RouteLike)
 
 
 def choose_route(ways: Iterable[AnyRoute], path: str, category: str) -> AnyRoute | None:

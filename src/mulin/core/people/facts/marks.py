@@ -79,7 +79,7 @@ def _load_mark_names(reading: FactContext) -> dict[int, Value]:
 
 
 def _build_mark_match(code: str, reading: FactContext) -> ConditionMatch:
-    rows = gate.filter_visible(Mark.objects.holding(reading.day).filter(kind=code), reading.viewer, "list")
+    rows = gate.filter_visible(Mark.objects.in_force_on(reading.day).filter(kind=code), reading.viewer, "list")
     return ConditionMatch(Q(pk__in=rows.values("person")))
 
 

@@ -11,6 +11,7 @@ bear at least one; other texts are not even examined.
 """
 
 from mulin.core.records.search.columns import build_column_search_filter, contains_all_search_words
+from mulin.core.records.search.filtering import filter_by_search
 from mulin.core.records.search.indexing import (
     index_search_text,
     index_search_texts,
@@ -18,7 +19,6 @@ from mulin.core.records.search.indexing import (
     remove_from_search_index,
 )
 from mulin.core.records.search.kinds import SearchKind, SearchText, list_search_kinds, register
-from mulin.core.records.search.matching import filter_by_search
 from mulin.core.records.search.rebuilding import rebuild_search_index, verify_search_kind
 
 __all__ = [

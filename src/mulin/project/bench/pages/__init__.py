@@ -33,7 +33,7 @@ def bench_community_page(options: Options) -> Iterator[Figure]:
         from mulin.project.bench.pages import measuring, routes  # noqa: PLC0415
 
         named = {route.name: route for route in routes.list_benchmarked_pages(routes.format_today())}
-        measured = measuring.page(named["community"], yardstick=named["matter_list"], rounds=5, times=10)
+        measured = measuring.bench_page(named["community"], yardstick=named["matter_list"], rounds=5, times=10)
         found = {figure.name: figure for figure in measured}
         yield replace(found["community.cpu_ms"], name="public_page.cpu_ms", target=15)
         yield replace(found["community.anew_ms"], name="public_page.anew_ms")
@@ -62,11 +62,11 @@ def bench_all_pages(size: TownSize, *, rounds: int, times: int) -> Iterator[Figu
     yield Figure("town.matters", Matter.objects.count())
     named = {route.name: route for route in routes.list_benchmarked_pages(routes.format_today())}
     for route in named.values():
-        yield from measuring.page(route, yardstick=named["matter_list"], rounds=rounds, times=times)
+        yield from measuring.bench_page(route, yardstick=named["matter_list"], rounds=rounds, times=times)
     yield from elections.bench_ballot_saving()
     yield _bench_monthly_indicators()
     baseline_views.delete_bare_voices()
-    yield Figure("memory.peak_mb", round(get_peak_memory_mb(), 1), "MB", note=f"load {measuring.load()}")
+    yield Figure("memory.peak_mb", round(get_peak_memory_mb(), 1), "MB", note=f"load {measuring.format_load_average()}")
 
 
 def _bench_monthly_indicators() -> Figure:

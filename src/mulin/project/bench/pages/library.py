@@ -107,11 +107,11 @@ def _create_loan_history(station: Station) -> None:
 def _bench_requests(name: str, acts: list[Callable[[], bytes]]) -> Iterator[Figure]:
     """Measure a list of requests: the first warms up, the second has its queries counted, the rest are timed."""
     acts[0]()
-    queries, spent = len(measuring.questions(acts[1])), []
+    queries, spent = len(measuring.capture_sql_queries(acts[1])), []
     for act in acts[2:]:
-        began = time.process_time() + measuring.server_cpu()
+        began = time.process_time() + measuring.get_database_cpu_seconds()
         act()
-        spent.append(time.process_time() + measuring.server_cpu() - began)
+        spent.append(time.process_time() + measuring.get_database_cpu_seconds() - began)
     yield Figure(f"{name}.cpu_ms", round(statistics.median(spent) * 1e3, 1), "ms", len(spent))
     yield Figure(f"{name}.queries", queries)
 
