@@ -11,7 +11,7 @@ from django import forms
 from django.test import Client
 from lxml import html
 
-from mulin.apps.collective.forms import RentIncreaseField
+from mulin.apps.collective.contract_forms import RentIncreaseField
 from mulin.apps.collective.member_forms import SharesField
 from mulin.apps.nearby.forms.desk import HoursField
 from mulin.core.forms.fields import AmountField, AreaField, ClockField, MomentField, PhoneField

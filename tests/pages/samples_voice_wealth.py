@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from mulin.apps.collective.actions import contracts, payouts, statements
+from mulin.apps.collective.actions import payouts, rent_payments, statements
 from mulin.apps.collective.models import Books, Contract, Payout, Statement
 from mulin.core.places.models import Place
 from tests.apps.collective.village import Village, acting, day
@@ -17,7 +17,7 @@ def collective() -> None:
     village = Village(place=Place.objects.get(path="BG/YX/"))
     row = village.earlier("Z02", counts_from=day(200))
     village.earlier("Z03", yearly=4000_00, years=15)
-    contracts.record_rent_payment(contract=row, due=row.next_due, fen=1000_00, on=day(), **acting())
+    rent_payments.record_rent_payment(contract=row, due=row.next_due, fen=1000_00, on=day(), **acting())
     village.decide(
         payouts.create_payout_plan(books=village.books, title="年度分配", fen=9000_00, pay_on=day(), **acting(160))
     )

@@ -7,7 +7,7 @@ from itertools import count
 from typing import Any
 from zoneinfo import ZoneInfo
 
-from mulin.apps.collective.actions import assets, books, contracts, members, statements
+from mulin.apps.collective.actions import assets, books, contracts, members, rent_payments, statements
 from mulin.apps.collective.models import KINDS, Asset, Contract, Stake, Statement
 from mulin.core.gate import SYSTEM
 from mulin.core.people.actions import add_person
@@ -51,7 +51,7 @@ class Cooperative:
         return self.lease(first, last, ground="resolution", signed_on=None, **more)
 
     def pay(self, row: Contract, due: str, fen: int, on: str = "2026-01-15") -> None:
-        contracts.record_rent_payment(contract=row, due=iso(due), fen=fen, on=iso(on), **at(on))
+        rent_payments.record_rent_payment(contract=row, due=iso(due), fen=fen, on=iso(on), **at(on))
         row.refresh_from_db()
 
     def record(self, kind: str, fen: int, day: str) -> str:

@@ -12,6 +12,7 @@ from mulin.apps.collective.actions import (
     contracts,
     members,
     payouts,
+    rent_payments,
     resolutions,
     settlements,
     statements,
@@ -80,9 +81,9 @@ def test_books_and_assets(s: Scene) -> None:
         contracts.void_contract: KEEPER,
         contracts.sign_contract: NOT_THE_TENANT,
         contracts.upload_signed_copy: KEEPER,
-        contracts.record_rent_payment: NOT_THE_TENANT,
-        contracts.record_rent_payments: NOT_THE_TENANT,
-        contracts.reverse_rent_payment: NOT_THE_TENANT,
+        rent_payments.record_rent_payment: NOT_THE_TENANT,
+        rent_payments.record_rent_payments: NOT_THE_TENANT,
+        rent_payments.reverse_rent_payment: NOT_THE_TENANT,
         contracts.terminate_contract: NOT_THE_TENANT,
         amendments.draft_amendment: NOT_THE_TENANT,
         amendments.withdraw_amendment: KEEPER,
@@ -115,10 +116,10 @@ def test_contracts(s: Scene) -> None:
         minutes="理事会",
         minutes_on=today,
     )
-    do(contracts.record_rent_payment, contract=small, due=today, fen=100, on=today)
-    do(contracts.record_rent_payments, books=row, payments=[(small, today, 100, today, "", None)])
+    do(rent_payments.record_rent_payment, contract=small, due=today, fen=100, on=today)
+    do(rent_payments.record_rent_payments, books=row, payments=[(small, today, 100, today, "", None)])
     do(
-        contracts.reverse_rent_payment,
+        rent_payments.reverse_rent_payment,
         contract=small,
         line=str(money.list_money_lines(small.thread).first().uuid),
         why="记错了",
@@ -129,7 +130,7 @@ def test_contracts(s: Scene) -> None:
     do(settlements.set_old_arrears, contract=old, fen=500, why="旧账第 3 页")
     later = Contract(ground="before", signed_on=today, **terms | {"starts_on": today + timedelta(days=9)})
     contracts.create_contracts(books=row, contracts=[(later, [ponds[1]])], **s.system)
-    contracts.record_rent_payment(contract=later, due=later.starts_on, fen=100, on=today, **s.system)
+    rent_payments.record_rent_payment(contract=later, due=later.starts_on, fen=100, on=today, **s.system)
     do(settlements.cancel_contract_before_start, contract=later, on=today, why="不租了")
     do(settlements.refund_rent, contract=later, fen=100, on=today, why="退还")
     s.wait(days=100)  # too late to call it a slip of the pen

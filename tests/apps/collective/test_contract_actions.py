@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from mulin.apps.collective import board, queries
-from mulin.apps.collective.actions import assets, books, contracts
+from mulin.apps.collective.actions import assets, books, contracts, rent_payments
 from mulin.apps.collective.models import Contract, LocalRule
 from mulin.core.records.money import MoneyLineInput
 from mulin.core.refusals import Refusal
@@ -185,7 +185,7 @@ def test_payments_written_together_count_against_each_other(coop):
 
     def pay(*sums):
         payments = [(lease, due, fen, due, "", None) for lease, fen in sums]
-        contracts.record_rent_payments(books=coop.books, payments=payments, **at(OPENED))
+        rent_payments.record_rent_payments(books=coop.books, payments=payments, **at(OPENED))
 
     with pytest.raises(Refusal, match="已经交清了"):
         pay((row, 1000_00), (row, 2000_00), (row, 1))
@@ -201,7 +201,7 @@ def test_cancelled_rent_is_owed_again(coop):
     row = coop.lease(months=12)
     coop.pay(row, "2026-01-01", 12_000_00)
     assert (row.next_due, owed(row, "2027-06-01")) == (None, 0)
-    contracts.reverse_rent_payment(
+    rent_payments.reverse_rent_payment(
         contract=row, line=str(row.thread.money.get().uuid), why="记错了", **at("2026-02-01")
     )
     row.refresh_from_db()
@@ -279,7 +279,9 @@ def test_an_asset_is_disposed_of_only_after_the_last_day_of_its_lease(coop):
 def test_a_form_sent_twice_writes_its_money_once(coop):
     row, day = coop.lease(), iso(OPENED)
     for _press in range(2):
-        contracts.record_rent_payment(contract=row, due=iso("2026-01-01"), fen=1000_00, on=day, key="a", **at(OPENED))
+        rent_payments.record_rent_payment(
+            contract=row, due=iso("2026-01-01"), fen=1000_00, on=day, key="a", **at(OPENED)
+        )
         books.record_income_and_spending(
             books=coop.books, sums=[MoneyLineInput("tax", 30_00, day, incoming=False)], key="b", **at(OPENED)
         )

@@ -10,7 +10,7 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.collective import motions, paper
-from mulin.apps.collective.actions import books, contracts, resolutions, statements
+from mulin.apps.collective.actions import books, contracts, rent_payments, resolutions, statements
 from mulin.apps.collective.models import Asset, Contract, Statement
 from mulin.apps.collective.rules import rent
 from mulin.apps.deliberation import actions as floor
@@ -96,14 +96,14 @@ def test_late_rent_is_the_keepers_first_and_everybodys_a_month_later(village, ke
     assert "欠" not in page(fresh)
     assert "欠 12,000.00" in page(fresh, keeper)
     due = {"contract": old, "due": old.next_due, "on": day(), **acting()}
-    contracts.record_rent_payment(fen=5000_00, **due)
+    rent_payments.record_rent_payment(fen=5000_00, **due)
     with pytest.raises(Refusal, match=r"只差 7,000\.00"):
-        contracts.record_rent_payment(fen=7000_01, **due)
+        rent_payments.record_rent_payment(fen=7000_01, **due)
     with pytest.raises(Refusal, match="别人来记"):
-        contracts.record_rent_payment(
+        rent_payments.record_rent_payment(
             fen=1, **due | {"by": replace(viewer("secretary", village.place), name="荷香商店")}
         )
-    contracts.reverse_rent_payment(contract=old, line=str(old.thread.money.get().uuid), why="记错了", **acting())
+    rent_payments.reverse_rent_payment(contract=old, line=str(old.thread.money.get().uuid), why="记错了", **acting())
     assert "欠 12,000.00" in page(old)
     assert "rent" in tasks(village)
 

@@ -15,7 +15,7 @@ import pytest
 
 from mulin import canon
 from mulin.apps.collective import board, queries
-from mulin.apps.collective.actions import amendments, contracts, settlements
+from mulin.apps.collective.actions import amendments, contracts, rent_payments, settlements
 from mulin.apps.collective.actions.transaction import books_transaction
 from mulin.core.records import money
 from mulin.core.refusals import Refusal
@@ -109,12 +109,13 @@ def take_step(row, chance, today):
     lines = [str(one.uuid) for one in money.list_unreversed_lines(money.list_money_lines(row.thread))]
     said = {"contract": row, "why": "记", **how}
     steps = [
-        *[lambda: contracts.record_rent_payment(contract=row, due=due, through=days[-1], fen=fen, on=today, **how)] * 4,
+        *[lambda: rent_payments.record_rent_payment(contract=row, due=due, through=days[-1], fen=fen, on=today, **how)]
+        * 4,
         *[lambda: contracts.terminate_contract(on=late, **said)] * 3,
         *[lambda: settlements.refund_rent(fen=1 + fen // 20, on=today, **said)] * 3,
         lambda: settlements.cancel_contract_before_start(on=today, **said),
         lambda: settlements.set_old_arrears(fen=fen, **said),
-        lambda: lines and contracts.reverse_rent_payment(line=chance.choice(lines), **said),
+        lambda: lines and rent_payments.reverse_rent_payment(line=chance.choice(lines), **said),
         lambda: amend(row, how, kind="remission", first=due, fen=fen),
         lambda: amend(row, how, kind="terms", first=due, fen=fen, ends_on=chance.choice([None, late])),
         lambda: revoke(row, chance, how),

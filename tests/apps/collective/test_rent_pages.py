@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from django.test import Client
 
-from mulin.apps.collective import forms, queries
+from mulin.apps.collective import contract_forms, forms, queries
 from mulin.apps.collective.actions import contracts
 from tests.apps.collective.cooperative import at, iso, moment
 from tests.browsers import signed_in
@@ -94,7 +94,7 @@ def test_a_following_draft_begins_the_next_day_at_the_risen_rent(coop, read):
 def test_rent_without_a_sum_is_what_is_left_of_its_period(coop):
     row = coop.lease()
     coop.pay(row, "2026-01-01", 1000_01)
-    form = forms.RentForm(
+    form = contract_forms.RentForm(
         {"key": "k", "due": "2026-01-01", "on": "2026-02-01"}, contract=row, paid=queries.get_rent_paid(row)
     )
     assert form.is_valid()

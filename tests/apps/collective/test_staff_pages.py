@@ -7,7 +7,7 @@ from uuid import uuid4
 from django.test import Client
 from django.urls import reverse
 
-from mulin.apps.collective.actions import contracts, resolutions, statements
+from mulin.apps.collective.actions import rent_payments, resolutions, statements
 from mulin.core.access.models import Look
 from tests.apps.collective.village import Village, acting, day, sign
 from tests.queries import no_query_per_row
@@ -41,7 +41,7 @@ def test_the_public_gets_no_action(village):
 def test_contracts_in_arrears_are_listed_and_exported_with_sums_as_numbers(village, keeper):
     late = village.earlier("Z01", tenant="欠租户", starts_on=day(380), months=12, counts_from=day(100))
     village.earlier("Z02", tenant="按时户", starts_on=day(380), months=12)
-    contracts.record_rent_payment(contract=late, due=late.next_due, fen=2000_50, on=day(), **acting())
+    rent_payments.record_rent_payment(contract=late, due=late.next_due, fen=2000_50, on=day(), **acting())
     (row,) = read_rows(keeper.get(address(village, "contracts"), {"due": "late"}).text)
     assert (row[1], row[2], row[-1]) == ("履行中", "欠租户", "9,999.50 元")
     assert keeper.get(address(village, "contracts"), {"due": "late", "save": "csv"}).text.endswith(",9999.5\r\n")
@@ -81,7 +81,7 @@ def test_the_books_ask_for_the_account_and_then_for_its_posting(village, keeper)
 def test_no_list_sends_a_query_per_row(village, keeper):
     for code in ("Z01", "Z02", "Z03", "Z05"):
         row = village.earlier(code, counts_from=day(200))
-        contracts.record_rent_payment(contract=row, due=row.next_due, fen=100, on=day(), **acting())
+        rent_payments.record_rent_payment(contract=row, due=row.next_due, fen=100, on=day(), **acting())
     for name in ("desk", "contracts", "assets", "money", "statements", "members", "payouts"):
         with no_query_per_row():
             assert keeper.get(address(village, name)).status_code == 200

@@ -6,7 +6,7 @@ from dataclasses import replace
 from datetime import date
 from functools import partial
 
-from mulin.apps.collective.actions import books, contracts
+from mulin.apps.collective.actions import books, rent_payments
 from mulin.apps.nearby.actions import errands
 from mulin.core.groups.actions import appoint_to_office
 from mulin.core.meetings import personal_data
@@ -20,7 +20,7 @@ RULES = "rules.set anywhere"
 UNCHECKED = {
     attachments.delete_attachment: Step(errands.remove_facility_photo),
     money.record_money_lines: Step(books.record_income_and_spending),
-    money.record_money_for_threads: Step(contracts.record_rent_payments),
+    money.record_money_for_threads: Step(rent_payments.record_rent_payments),
     money.reverse_money_line: Step(books.reverse_money_line),
     sealed_texts.redact_sealed_texts: Step(grant_erasure_request, through=personal_data),
 }

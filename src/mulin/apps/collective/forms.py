@@ -1,56 +1,26 @@
-"""Forms for a collective's bookkeeper."""
+"""Forms for a collective's books, assets, payouts and statements, and the base classes of its other forms."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from datetime import date
-from itertools import islice
 from typing import Any
 
 from django import forms
 from django.db.models import QuerySet
 from django.utils import timezone
-from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.collective import board_text, queries
-from mulin.apps.collective.models import Asset, Books, Contract, Payout
-from mulin.apps.collective.rules import measures, rent
-from mulin.core import parsing
+from mulin.apps.collective import board_text
+from mulin.apps.collective.models import Asset, Books, Payout
+from mulin.apps.collective.rules import rent
 from mulin.core.forms.fields import AmountField, AreaField, DayField, ParsedTextField, TokenField, WholeNumberField
 from mulin.core.groups.models import GroupKind
-from mulin.core.groups.queries import list_office_holders
 from mulin.core.meetings.rules.shipped_procedures import SHIPPED
-from mulin.core.parsing import amounts
 from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
-from mulin.core.records.models import Thread
-from mulin.core.records.numbering import parse_register_number
-from mulin.core.refusals import require
 
 CHOOSE = ("", _("请选择"))
-DUES_OFFERED, PERIODS_OFFERED = 24, 8
-
-
-class RentIncreaseField(ParsedTextField):
-    """A field for a rent increase, read as (hundredths of a percent, interval in years, fen)."""
-
-    def read(self, text: str) -> tuple[int, int, int]:
-        """Parse a rent increase into (hundredths of a percent, interval in years, fen)."""
-        return measures.parse_rent_increase(text)
-
-    def describe(self, text: str, value: tuple[int, int, int]) -> str:
-        """Return the rent increase in words, or "" if it was typed as the help text shows."""
-        years, rise = (
-            value[1],
-            f"{amounts.format_hundredths(value[2])}元" if value[2] else f"{amounts.format_hundredths(value[0])}%",
-        )
-        typed_so = parsing.normalize_input(text).replace(" ", "") in {f"每{years}年{rise}", f"每年{rise}"}
-        if typed_so or not (value[0] or value[2]):
-            return ""
-        if value[2]:
-            return gettext("每 %(n)s 年涨 %(sum)s") % {"n": years, "sum": board_text.format_yuan(value[2])}
-        return gettext("每 %(n)s 年涨 %(rise)s%%") % {"n": years, "rise": amounts.format_hundredths(value[0])}
+PERIODS_OFFERED = 8
 
 
 class CheckedNumberField(ParsedTextField):
@@ -77,27 +47,8 @@ class PhotoOrPdfField(forms.FileField):
         return file.read() if file else None
 
 
-def _parse_public_thread_number(text: str) -> str:
-    number = parse_register_number(text)
-    require(
-        Thread.objects.filter(number=number, public=True).exists(),
-        _("没有 %(number)s 这个编号。") % {"number": number},
-    )
-    return number
-
-
 def set_field_choices(form: forms.Form, name: str, choices: Iterable[tuple[Any, Any]]) -> None:
     form.fields[name].choices = list(choices)  # type: ignore[attr-defined]
-
-
-def format_due_choice(contract: Contract, due: rent.Instalment) -> str:
-    """Return a rent due date and its amount as the label of a choice."""
-    day = (
-        gettext("旧账欠租")
-        if due.day == queries.get_arrears_due_date(contract)
-        else board_text.format_full_date(due.day)
-    )
-    return f"{day} {board_text.format_yuan(due.fen)}"
 
 
 class EmptyForm(forms.Form):
@@ -187,60 +138,6 @@ class AssetStateForm(AssetSelectionForm):
     note = forms.CharField(label=_("说明（公开）"), max_length=200, required=False)
 
 
-class ContractTermsForm(AssetSelectionForm):
-    """A form for a contract's assets, tenant, dates and rent."""
-
-    tenant = forms.CharField(label=_("承租方"), max_length=80, help_text=_("照合同上写，会公开"))
-    insider = forms.ChoiceField(label=_("关联的任职人员（本人、家人或其公司承租）"), required=False)
-    starts_on = DayField(label=_("起始日期"))
-    ends_on = DayField(label=_("到期日期"))
-    yearly = AmountField(label=_("首年租金（元）"))
-    months = forms.TypedChoiceField(label=_("付款周期"), coerce=int, choices=Contract.MONTHS)
-    rise = RentIncreaseField(
-        label=_("租金递增"), required=False, help_text=_("像 每年3%、每3年5% 或 每年500元；不涨就空着")
-    )
-    found = forms.ChoiceField(label=_("招租方式"), choices=[CHOOSE, *Contract.Found.choices])
-
-    def __init__(self, *args: Any, books: Books, **kwargs: Any) -> None:
-        super().__init__(*args, assets=books.assets.exclude(state=Asset.State.GONE), **kwargs)
-        names = dict.fromkeys(one.holder_name for one in list_office_holders(books.group, timezone.localdate()))
-        set_field_choices(self, "insider", [("", _("都不是")), *((name, name) for name in names)])
-
-    def contract(self) -> Contract:
-        """Build an unsaved contract from the cleaned data."""
-        said = self.cleaned_data
-        rise, years, rise_fen = said["rise"] or (0, 1, 0)
-        names = ("tenant", "insider", "starts_on", "ends_on", "yearly", "months", "found", "because", "ground")
-        given = {name: said[name] for name in (*names, "signed_on") if said.get(name) not in (None, "")}
-        return Contract(**{"yearly": 0, **given}, rise=rise, rise_years=years, rise_fen=rise_fen)
-
-
-class DraftContractForm(ContractTermsForm):
-    """A form to draft a new lease."""
-
-    because = CheckedNumberField(_parse_public_thread_number, label=_("相关会议或事项的编号"), required=False)
-
-
-class ExistingContractForm(ContractTermsForm):
-    """A form for a contract signed before the books were opened, or a household land contract."""
-
-    ground = forms.ChoiceField(label=_("合同类型"), choices=Contract.Ground.choices[2:])
-    signed_on = DayField(label=_("签订日期"), required=False)
-    paid_through = DayField(label=_("租金已交至"), required=False, help_text=_("不写就只管今天以后到期的"))
-    arrears = AmountField(label=_("旧账上的欠租（元）"), required=False, help_text=_("到今天一共欠多少；不清楚就空着"))
-
-    def __init__(self, *args: Any, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.fields["found"].required = self.fields["yearly"].required = False
-
-    def clean(self) -> dict[str, Any]:
-        """Require a rent, except for household land contracts."""
-        said = self.cleaned_data
-        if said.get("ground") == Contract.Ground.BEFORE and not said.get("yearly") and "yearly" not in self.errors:
-            self.add_error("yearly", self.fields["yearly"].error_messages["required"])
-        return said
-
-
 class ProposeForm(TokenForm):
     """A form to choose the type of meeting that decides a draft."""
 
@@ -249,27 +146,6 @@ class ProposeForm(TokenForm):
     def __init__(self, *args: Any, codes: Iterable[str], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         set_field_choices(self, "procedure", ((code, SHIPPED[code].name) for code in codes))
-
-
-class SignedCopyForm(TokenForm):
-    """A form to upload the signed copy of a contract."""
-
-    paper = PhotoOrPdfField(label=_("合同原件"), help_text=_("照片或 PDF，只有工作人员能看"))
-
-
-class SignForm(SignedCopyForm):
-    """A form for a contract's signing and start dates and, for a small contract, the board minutes."""
-
-    signed_on = DayField(label=_("签订日期"), initial=timezone.localdate)
-    starts_on = DayField(label=_("起始日期"), help_text=_("可以比草案晚，到期的日子不变"))
-    minutes_on = DayField(label=_("理事会或业委会会议日期"))
-    minutes = forms.CharField(label=_("纪要名称（公开）"), max_length=120)
-    aside = forms.BooleanField(label=_("纪要里记着：和承租方有关的人回避了"), required=False)
-
-    def __init__(self, *args: Any, by_minutes: bool, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        for name in () if by_minutes else ("minutes_on", "minutes", "aside"):
-            del self.fields[name]
 
 
 class PaymentForm(TokenForm):
@@ -287,93 +163,6 @@ class PayoutPaymentForm(PaymentForm):
     receipt = PhotoOrPdfField(
         label=_("票据"), required=False, help_text=_("会公开：只传银行的总回单，不要传有各人金额的单子。")
     )
-
-
-class RentForm(PaymentForm):
-    """A form to record rent received against a due date."""
-
-    due = forms.TypedChoiceField(label=_("租金期次"), coerce=date.fromisoformat)
-    through = forms.TypedChoiceField(
-        label=_("一笔交几期的，交到哪一期"), coerce=date.fromisoformat, required=False, empty_value=None
-    )
-    fen = AmountField(label=_("金额（元）"), required=False, help_text=_("交齐了就不用写"))
-    payer = forms.CharField(label=_("代交人（公开）"), max_length=30, required=False)
-    field_order = ("due", "through", "fen", "on", "payer")
-
-    def __init__(self, *args: Any, contract: Contract, paid: dict[date, int], **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.left = {
-            one.day: one
-            for one in islice(
-                rent.list_unpaid_instalments(queries.list_contract_instalments(contract), paid), DUES_OFFERED
-            )
-        }
-        offered = {day.isoformat(): format_due_choice(contract, one) for day, one in self.left.items()}
-        set_field_choices(self, "through", [("", _("只交这一期")), *islice(offered.items(), 1, None)])
-        sent = self.data.get("due")  # paid since the page was opened: the action says so
-        offered |= {
-            str(day): board_text.format_full_date(day) for day in paid if str(day) == sent and sent not in offered
-        }
-        set_field_choices(self, "due", offered.items())
-
-    def clean(self) -> dict[str, Any]:
-        """Default an empty amount to the unpaid rent of the chosen periods."""
-        said = self.cleaned_data
-        if "due" in said and "fen" in said and said["fen"] is None:
-            last = said.get("through") or said["due"]
-            said["fen"] = sum(one.fen for day, one in self.left.items() if said["due"] <= day <= last) or 1
-        return said
-
-
-class TerminateContractForm(PublicReasonForm):
-    """A form to end a contract early."""
-
-    on = DayField(label=_("终止日期"))
-
-
-class CancelContractForm(PublicReasonForm):
-    """A form to cancel a contract before its start date."""
-
-    on = DayField(label=_("解除日期"), initial=timezone.localdate)
-
-
-class RefundForm(PaymentForm, PublicReasonForm):
-    """A form to record a refund of rent."""
-
-    fen = AmountField(label=_("金额（元）"))
-    field_order = ("fen", "on", "why")
-
-
-class ArrearsForm(PublicReasonForm):
-    """A form for the arrears carried over from the old books."""
-
-    fen = AmountField(label=_("旧账上的欠租（元）"), allow_zero=True, help_text=_("不包括已经记在这里的各期"))
-    field_order = ("fen",)
-
-
-class RemissionForm(PublicReasonForm):
-    """A form for the rent that a meeting is asked to waive."""
-
-    first = forms.TypedChoiceField(label=_("从哪一期起"), coerce=date.fromisoformat)
-    fen = AmountField(label=_("减免金额（元）"), help_text=_("多于这一期的，顺延到后面几期"))
-    field_order = ("first", "fen", "ends_on")
-
-    def __init__(self, *args: Any, contract: Contract, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.fields["first"].initial = str(contract.next_due or "")
-        set_field_choices(
-            self,
-            "first",
-            ((str(one.day), format_due_choice(contract, one)) for one in queries.list_contract_instalments(contract)),
-        )
-
-
-class ChangedTermsForm(RemissionForm):
-    """A form to propose a new rent from a due date on, or a new end date."""
-
-    first = forms.TypedChoiceField(label=_("从哪一期起"), coerce=date.fromisoformat, required=False, empty_value=None)
-    fen = AmountField(label=_("新的年租金（元）"), required=False, empty=0, help_text=_("不改就空着。约定的递增照旧"))
-    ends_on = DayField(label=_("新的到期日期"), required=False, help_text=_("不改就空着"))
 
 
 class PayoutPlanForm(TokenForm):

@@ -95,7 +95,7 @@ def bench_import_and_board(rows: int) -> Iterator[Figure]:
     from django.utils import timezone  # noqa: PLC0415
 
     from mulin.apps.collective import queries  # noqa: PLC0415
-    from mulin.apps.collective.actions import books, contracts  # noqa: PLC0415
+    from mulin.apps.collective.actions import books, rent_payments  # noqa: PLC0415
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
     from mulin.core.places.actions import add_place  # noqa: PLC0415
     from mulin.project.bench.pages import measuring  # noqa: PLC0415
@@ -121,7 +121,7 @@ def bench_import_and_board(rows: int) -> Iterator[Figure]:
         for due in queries.list_contract_instalments(row)
         if due.day < rent.add_months(today, -2)
     ]
-    contracts.record_rent_payments(books=kept, payments=came, **acting)
+    rent_payments.record_rent_payments(books=kept, payments=came, **acting)
     client, url = Client(HTTP_HOST="localhost"), reverse("collective:board", args=[kept.thread.number])
 
     def ask() -> bytes:

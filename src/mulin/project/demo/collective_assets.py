@@ -11,7 +11,7 @@ from typing import Any
 from PIL import Image
 
 from mulin.apps.collective import motions
-from mulin.apps.collective.actions import assets, contracts, members, payouts, resolutions, statements
+from mulin.apps.collective.actions import assets, contracts, members, payouts, rent_payments, resolutions, statements
 from mulin.apps.collective.actions import books as bookkeeping
 from mulin.apps.collective.models import KINDS, OPENING, Asset, Books, Contract, Stake
 from mulin.apps.collective.rules import rent
@@ -166,7 +166,7 @@ def _collect_due_rent(stage: DemoContext, code: str, books: Books, now: datetime
         for due in [next(rent.list_instalments(row.terms, row.next_due))]
     ]
     if came:
-        contracts.record_rent_payments(books=books, payments=came, **_build_secretary_kwargs(stage, code, now))
+        rent_payments.record_rent_payments(books=books, payments=came, **_build_secretary_kwargs(stage, code, now))
 
 
 def seed_collective_books(stage: DemoContext, code: str) -> Timeline:

@@ -12,8 +12,8 @@ from django.shortcuts import render
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.collective import board, board_text, forms, queries
-from mulin.apps.collective.actions import amendments, contracts, settlements
+from mulin.apps.collective import board, board_text, contract_forms, forms, queries
+from mulin.apps.collective.actions import amendments, contracts, rent_payments, settlements
 from mulin.apps.collective.models import KINDS, Amendment, Contract, LocalRule
 from mulin.apps.collective.rules import rent
 from mulin.apps.collective.views import desk_components
@@ -60,7 +60,7 @@ def _build_contract_actions(
     return {
         "sign": build(
             _("登记签订"),
-            partial(forms.SignForm, by_minutes=small, initial=begins),
+            partial(contract_forms.SignForm, by_minutes=small, initial=begins),
             partial(contracts.sign_contract, contract=row),
             offered=draft and (small or row.in_force_on is not None),
             note=_("签订后开始计租。合同原件只有工作人员能看。"),
@@ -68,8 +68,8 @@ def _build_contract_actions(
         ),
         "rent": build(
             _("登记租金"),
-            partial(forms.RentForm, contract=row, paid=paid),
-            partial(contracts.record_rent_payment, contract=row),
+            partial(contract_forms.RentForm, contract=row, paid=paid),
+            partial(rent_payments.record_rent_payment, contract=row),
             offered=row.next_due is not None,
             note=_("保存后立即公开，不能修改，只能冲销。"),
             icon="piggy-bank",
@@ -77,14 +77,14 @@ def _build_contract_actions(
         "counter": build(
             _("冲销"),
             partial(MoneyReversalForm, rows=lines),
-            partial(contracts.reverse_rent_payment, contract=row),
+            partial(rent_payments.reverse_rent_payment, contract=row),
             offered=bool(money.list_unreversed_lines(lines)),
             note=_("原记录和冲销原因都公开，这一期重新计为未收。"),
             icon="undo-2",
         ),
         "paper": build(
             _("上传合同原件"),
-            forms.SignedCopyForm,
+            contract_forms.SignedCopyForm,
             partial(contracts.upload_signed_copy, contract=row),
             offered=signed and row.paper is None,
             note=_("上传后不能更换。"),
@@ -114,7 +114,7 @@ def _build_contract_change_actions(
     return {
         "remit": build(
             _("减免租金"),
-            partial(forms.RemissionForm, contract=row),
+            partial(contract_forms.RemissionForm, contract=row),
             partial(amendments.draft_amendment, contract=row, kind=Amendment.Kind.REMISSION),
             offered=amendable and any(queries.list_contract_instalments(row)),
             note=by_meeting,
@@ -123,7 +123,7 @@ def _build_contract_change_actions(
         ),
         "amend": build(
             _("变更租金或租期"),
-            partial(forms.ChangedTermsForm, contract=row),
+            partial(contract_forms.ChangedTermsForm, contract=row),
             partial(amendments.draft_amendment, contract=row, kind=Amendment.Kind.TERMS),
             offered=amendable,
             note=by_meeting,
@@ -140,7 +140,7 @@ def _build_contract_change_actions(
         ),
         "end": build(
             _("更正终止日期") if ended else _("提前终止"),
-            forms.TerminateContractForm,
+            contract_forms.TerminateContractForm,
             partial(contracts.terminate_contract, contract=row),
             offered=signed and (ended or row.ends_on >= rent.get_public_arrears_cutoff(today)),
             note=correcting if ended else _("原因公开。租金算到终止那天，欠租保留。"),
@@ -148,7 +148,7 @@ def _build_contract_change_actions(
         ),
         "call_off": build(
             _("起租前解除"),
-            forms.CancelContractForm,
+            contract_forms.CancelContractForm,
             partial(settlements.cancel_contract_before_start, contract=row),
             offered=signed and row.starts_on > rent.get_public_arrears_cutoff(today) and row.starts_on != row.signed_on,
             note=_("原因公开，不能恢复。不再计租，已收的租金可以退还。"),
@@ -156,7 +156,7 @@ def _build_contract_change_actions(
         ),
         "refund": build(
             _("退还租金"),
-            partial(forms.RefundForm, initial={"fen": ahead}),
+            partial(contract_forms.RefundForm, initial={"fen": ahead}),
             partial(settlements.refund_rent, contract=row),
             offered=ahead > 0,
             note=_("记为一笔支出并公开，原来的收款记录不变。已经记作其他支出的，请先冲销那一笔。"),
@@ -164,7 +164,7 @@ def _build_contract_change_actions(
         ),
         "arrears": build(
             _("补录旧欠"),
-            partial(forms.ArrearsForm, initial={"fen": row.arrears or None}),
+            partial(contract_forms.ArrearsForm, initial={"fen": row.arrears or None}),
             partial(settlements.set_old_arrears, contract=row),
             offered=row.earns and row.ground == Contract.Ground.BEFORE and queries.get_arrears_due_date(row) < today,
             note=_("金额和依据公开。一周以后要少收，须经会议减免。"),

@@ -10,7 +10,7 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.collective import board, forms, queries
+from mulin.apps.collective import board, contract_forms, forms, queries
 from mulin.apps.collective.actions import assets, contracts, payouts, statements
 from mulin.apps.collective.actions import books as bookkeeping
 from mulin.apps.collective.models import CONTRACT_AND_PAYOUT_KINDS, KINDS, Books, Contract, Statement
@@ -38,7 +38,7 @@ def _submit_asset_form(books: Books, *, key: str, by: Any, now: Any, **said: Any
     assets.add_or_update_asset(books=books, said=said, key=key, by=by, now=now)
 
 
-def _submit_contract_form(books: Books, form: forms.ContractTermsForm, **acting: Any) -> Contract:
+def _submit_contract_form(books: Books, form: contract_forms.ContractTermsForm, **acting: Any) -> Contract:
     row, said = form.contract(), form.cleaned_data
     if row.ground == Contract.Ground.BEFORE:
         row.counts_from = contracts.compute_rent_tracking_start(row, said["paid_through"], to_local_date(acting["now"]))
@@ -143,7 +143,7 @@ def build_books_actions(request: Request, books: Books) -> dict[str, Action]:
         ),
         "draft": build(
             _("起草合同"),
-            lambda *sent, ticked=(): forms.DraftContractForm(
+            lambda *sent, ticked=(): contract_forms.DraftContractForm(
                 *sent,
                 books=books,
                 initial={"assets": ticked} | _build_initial_from_contract(books, asked.get("like", "")),
@@ -156,7 +156,7 @@ def build_books_actions(request: Request, books: Books) -> dict[str, Action]:
         ),
         "earlier": build(
             _("补录已有合同"),
-            partial(forms.ExistingContractForm, books=books),
+            partial(contract_forms.ExistingContractForm, books=books),
             partial(_submit_contract_form, books),
             takes_form=True,
             note=_("只用于建账以前签订的合同和家庭承包。保存后立即公开。"),

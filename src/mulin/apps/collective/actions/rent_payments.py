@@ -1,0 +1,109 @@
+"""Actions to record and reverse the rent received under a contract."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import date, datetime
+
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.collective import queries
+from mulin.apps.collective.actions.contracts import require_actor_not_tenant, truncate_text, update_next_due
+from mulin.apps.collective.actions.transaction import books_transaction
+from mulin.apps.collective.board_text import format_yuan
+from mulin.apps.collective.models import RENT, Books, Contract
+from mulin.apps.collective.rules import rent
+from mulin.core.gate import Viewer
+from mulin.core.places.normalization import build_name_key
+from mulin.core.records import money
+from mulin.core.refusals import Refusal, require
+
+
+def record_rent_payment(
+    *,
+    contract: Contract,
+    due: date,
+    fen: int,
+    on: date,
+    by: Viewer,
+    now: datetime,
+    payer: str = "",
+    receipt: bytes | None = None,
+    through: date | None = None,
+    key: str = "",
+) -> None:
+    """Record rent received against a due date. `payer` is given when somebody other than the tenant paid.
+
+    One transfer is spread over the periods up to `through`; without that date, only if it pays each
+    of them exactly.
+    """
+    with books_transaction(contract.books, contract, by=by, now=now, key=key) as held:
+        if held.is_replay:
+            return
+        unpaid = list(
+            rent.list_unpaid_instalments(
+                queries.list_contract_instalments(contract, due), queries.get_rent_paid(contract)
+            )
+        )
+        listed = [one for one in unpaid if one.day <= (through or date.max)]
+        parts, most = rent.allocate_to_instalments(listed, fen), sum(one.fen for one in listed)
+        if through:
+            require(through >= due, _("“交到哪一期”不能早于租金期次。"))
+            require(fen <= most, _("这几期一共只差 %(left)s。") % {"left": format_yuan(most)})
+        whole = fen <= most and parts == listed[: len(parts)]
+        if not (parts and parts[0].day == due and (through or whole)):
+            # Book the whole sum on the chosen due date; an overpayment is then refused with the amount left.
+            parts = [rent.Instalment(due, due, fen)]
+        payments = [(contract, one.day, one.fen, on, payer, receipt) for one in parts]
+        record_rent_payments(books=contract.books, payments=payments, by=by, now=now)
+        contract.refresh_from_db(fields=["next_due"])
+
+
+RentPayment = tuple[Contract, date, int, date, str, bytes | None]
+
+
+def record_rent_payments(
+    *, books: Books, payments: Sequence[RentPayment], by: Viewer, now: datetime, key: str = ""
+) -> None:
+    """Record several rent payments in one transaction, each against its own due date."""
+    with books_transaction(books, by=by, now=now, key=key) as held:
+        if held.is_replay:
+            return
+        rows = books.contracts.select_related("thread").in_bulk({one[0].pk for one in payments})
+        paid, sums = queries.get_rent_paid_by_thread(books), []
+        for contract, due, fen, on, payer, receipt in payments:
+            row, came = rows[contract.pk], paid[contract.thread_id]
+            require_actor_not_tenant(row, by)
+            _require_within_amount_due(row, came, due, fen)
+            came[due] = came.get(due, 0) + fen
+            other = f"，由{payer}代交" if payer and build_name_key(payer) != build_name_key(row.tenant) else ""
+            old = due == queries.get_arrears_due_date(row)
+            period = "旧账转来的欠租" if old else f"{due.year}年{due.month}月{due.day}日起的租金"
+            what = f"{truncate_text(row.what, 50)}，{period}{other}"
+            line = money.MoneyLineInput(RENT, fen, on, incoming=True, what=what, about=due.isoformat(), receipt=receipt)
+            sums.append((row.thread, line))
+        money.record_money_for_threads(sums, by=by, now=now)
+        for row in rows.values():
+            update_next_due(row, paid[row.thread_id])
+            row.save(update_fields=["next_due"])
+
+
+def _require_within_amount_due(row: Contract, paid: dict[date, int], due: date, fen: int) -> None:
+    whole = next((one.fen for one in queries.list_contract_instalments(row) if one.day == due), None)
+    if whole is None:
+        raise Refusal(_("这份合同在那一天没有租金到期。"))
+    left = whole - paid.get(due, 0)
+    twice = _("这一期已经交清了，请看看是不是记重了。真的多交了，请记到下一期。")
+    require(left > 0, twice)
+    require(fen <= left, _("这一期只差 %(left)s。多出来的请记到下一期。") % {"left": format_yuan(left)})
+
+
+def reverse_rent_payment(*, contract: Contract, line: str, why: str, by: Viewer, now: datetime, key: str = "") -> None:
+    """Reverse a rent payment that was recorded by mistake, so that the rent is owed again."""
+    with books_transaction(contract.books, contract, by=by, now=now):
+        require_actor_not_tenant(contract, by)
+        money.reverse_money_line(contract.thread, line, why=why, by=by, now=now, key=key)
+        paid = queries.get_rent_paid(contract)
+        require(all(fen >= 0 for fen in paid.values()), _("这笔租金已经退还过。请先冲销退款。"))
+        update_next_due(contract, paid)
+        contract.save(update_fields=["next_due"])
