@@ -6,7 +6,7 @@ import pytest
 
 from mulin.apps.collective.actions import assets, books, contracts, payouts, resolutions
 from mulin.core.meetings import actions as meetings
-from mulin.core.meetings import queries as sittings
+from mulin.core.meetings import queries as meeting_queries
 from mulin.core.meetings.models import AgendaItem
 from mulin.core.records import tasks as records_tasks
 from tests.apps.collective.cooperative import OPENED, at, iso, moment
@@ -111,7 +111,7 @@ def test_the_material_of_a_plan_holds_last_years_account_and_this_years(coop):
         books=coop.books, title="分配", fen=100_00, pay_on=iso("2027-03-01"), **at("2027-02-01")
     )
     meeting = resolutions.propose_to_meeting(row=row, procedure="member_delegates", **at("2027-02-01"))
-    _plan, last_year, this_year = sittings.load_meeting_state(meeting).items[1].material.split("\n\n")
+    _plan, last_year, this_year = meeting_queries.load_meeting_state(meeting).items[1].material.split("\n\n")
     assert last_year.split("\n") == [
         "2026年1月1日至2026年12月31日",
         "原有：1.00 元",

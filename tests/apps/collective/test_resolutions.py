@@ -18,7 +18,7 @@ from mulin.apps.collective.actions.transaction import books_transaction
 from mulin.apps.collective.models import Payout, Portion
 from mulin.apps.deliberation.models import Resolution
 from mulin.core.meetings import actions as meetings
-from mulin.core.meetings import queries as sittings
+from mulin.core.meetings import queries as meeting_queries
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
 from mulin.project.verifying import run_register_verification
@@ -69,7 +69,7 @@ def test_the_body_follows_from_the_kind_of_draft_and_not_from_its_title(village)
         resolutions.propose_to_meeting(row=land, procedure="member_delegates", **acting())
     for row in (gain, land):
         meeting = resolutions.propose_to_meeting(row=row, procedure="member_assembly", **acting())
-    assert [one.subject for one in sittings.load_meeting_state(meeting).items.values()] == [
+    assert [one.subject for one in meeting_queries.load_meeting_state(meeting).items.values()] == [
         "collective",
         "members_only",
     ]

@@ -85,8 +85,9 @@ def test_nobody_uses_it_any_more(town: Town) -> None:
 def test_nobody_gives_it_hours_or_is_helped_in_his_name(town: Town) -> None:
     world = town.world  # noqa: F811
     with pytest.raises(Refusal, match="对方已经不在这里住了"):
-        applications.create_card_application(person=world.wang, kind="gift", minutes=30, to=world.li, relation="spouse", by=world.worker,
-                       now=DIED)  # fmt: skip
+        applications.create_card_application(
+            person=world.wang, kind="gift", minutes=30, to=world.li, relation="spouse", by=world.worker, now=DIED
+        )
     when = {"day": f"{later(days=7):%Y-%m-%d}", "starts": "09:00", "ends": "10:00", "service": "visit", "key": "p"}
     for pair in ({"helper": str(town.card.account), "served": world.wang.name}, {"helper": world.li.name}):
         answer = town.desk.post(reverse("timebank:plan"), when | pair)
@@ -148,7 +149,14 @@ def test_an_heir_who_is_gone_herself_gets_nothing(town: Town) -> None:
     Person.objects.filter(pk=town.world.wang.pk).update(left_on=DIED.date())
     town.world.wang.refresh_from_db()
     with pytest.raises(Refusal, match="对方已经不在这里住了"):
-        applications.create_card_application(person=town.world.li, kind="close", minutes=0, to=town.world.wang, relation="spouse",
-                       by=town.world.worker, now=DIED)  # fmt: skip
+        applications.create_card_application(
+            person=town.world.li,
+            kind="close",
+            minutes=0,
+            to=town.world.wang,
+            relation="spouse",
+            by=town.world.worker,
+            now=DIED,
+        )
     claims.approve_help(row=town.late, by=third(town.world), now=DIED)
     assert account_closure.close_card(row=town.card, by=town.world.worker, now=DIED) == (0, 180)

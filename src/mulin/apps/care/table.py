@@ -30,9 +30,17 @@ def _get_helpers_and_next_due(rows: list[Pair | Assessment]) -> tuple[str, objec
 def export_household_rows(rows: Iterable[Pair | Assessment]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per household, with its needs, helpers and next visit."""
     yield (
-        *PERSON_HEADINGS, "需要帮什么", "有多要紧", "多久去一次", "上门要注意", "什么时候方便", "哪天以前要重新看过", "本人签了字",
-        "帮扶人", "下一次",
-    )  # fmt: skip
+        *PERSON_HEADINGS,
+        "需要帮什么",
+        "有多要紧",
+        "多久去一次",
+        "上门要注意",
+        "什么时候方便",
+        "哪天以前要重新看过",
+        "本人签了字",
+        "帮扶人",
+        "下一次",
+    )
     homes, where = defaultdict[Person, list[Pair | Assessment]](list), PersonColumns()
     for row in rows:
         homes[row.person].append(row)
@@ -42,9 +50,14 @@ def export_household_rows(rows: Iterable[Pair | Assessment]) -> Iterator[tuple[o
         needs: tuple[object, ...] = ("",) * 7
         if stands:
             needs = (
-                _join_code_labels(stands.needs, NEEDS), stands.get_risk_display(), VISIT_INTERVALS.get(stands.every, stands.every),
-                _join_code_labels(stands.tips, TIPS), _join_code_labels(stands.slots, SLOTS), stands.expires_on, "是",
-            )  # fmt: skip
+                _join_code_labels(stands.needs, NEEDS),
+                stands.get_risk_display(),
+                VISIT_INTERVALS.get(stands.every, stands.every),
+                _join_code_labels(stands.tips, TIPS),
+                _join_code_labels(stands.slots, SLOTS),
+                stands.expires_on,
+                "是",
+            )
         yield *where.get_cells(person), *needs, *_get_helpers_and_next_due(about)
 
 

@@ -66,7 +66,8 @@ def _format_payout_motion(row: Payout) -> str:
     funds = (("公积金", row.reserve), ("公益金", row.welfare))
     aside = "".join(f"先提{name}{_format_chinese_amount(fen)}，" for name, fen in funds if fen)
     source = "土地补偿费" if row.source else "收益"
-    return f"同意“{row.title}”：{source}{_format_chinese_amount(row.fen)}，{aside}按表决当天的份额分配{_format_chinese_amount(row.shared)}"
+    total, shared = _format_chinese_amount(row.fen), _format_chinese_amount(row.shared)
+    return f"同意“{row.title}”：{source}{total}，{aside}按表决当天的份额分配{shared}"
 
 
 def _format_amendment_motion(row: Amendment) -> str:
@@ -90,7 +91,8 @@ def format_draft_motion(row: Draft) -> str:
     if isinstance(row, Amendment):
         text = f"{_format_amendment_motion(row)}（{row.thread.number} 第{row.order}次变更）。"
     else:
-        text = f"{_format_lease_motion(row) if isinstance(row, Contract) else _format_payout_motion(row)}（{row.thread.number}）。"
+        motion = _format_lease_motion(row) if isinstance(row, Contract) else _format_payout_motion(row)
+        text = f"{motion}（{row.thread.number}）。"
     return " ".join(text.split())
 
 

@@ -29,7 +29,8 @@ def _list_account_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
     for row in {row.books_id: row for row in rows.select_related("thread").order_by("last", "pk")}.values():
         board, number = json.loads(row.content), row.thread.number
         came, went = (board_text.format_yuan(sum(fen for _kind, fen in board[way])) for way in ("came", "went"))
-        said = f"{board_text.format_date_range(row.first, row.last)}，收入 {came}，支出 {went}，还剩 {board_text.format_yuan(board['closing'])}。"
+        period, closing = board_text.format_date_range(row.first, row.last), board_text.format_yuan(board["closing"])
+        said = f"{period}，收入 {came}，支出 {went}，还剩 {closing}。"
         yield news.Story(
             key=f"account:{number}",
             section=news.NEARBY,

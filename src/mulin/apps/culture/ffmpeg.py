@@ -68,7 +68,8 @@ def convert_video_segment(source: Path, target: Path, span: int, *, last: bool) 
     """Convert one segment of the video to at most 700 kbit/s; the last segment runs to the end."""
     length = () if last else ("-t", str(SEGMENT_SECONDS))
     run_ffmpeg_tool(
-        "ffmpeg", "-y", "-threads", "1", *SAFE_INPUT_ARGS, "-ss", str(span * SEGMENT_SECONDS), "-i", source, *length, *STRIP_METADATA_ARGS,
+        "ffmpeg", "-y", "-threads", "1", *SAFE_INPUT_ARGS, "-ss", str(span * SEGMENT_SECONDS),
+        "-i", source, *length, *STRIP_METADATA_ARGS,
         "-map", "0:V:0", "-vf", _SMALLER, "-c:v", "libx264", "-preset", "veryfast", "-crf", "28", "-maxrate", "700k",
         "-bufsize", "1400k", "-pix_fmt", "yuv420p", "-profile:v", "main", "-threads", "1", "-f", "mp4", target,
     )  # fmt: skip
@@ -77,8 +78,8 @@ def convert_video_segment(source: Path, target: Path, span: int, *, last: bool) 
 def convert_audio_to_mp3(source: Path, target: Path) -> None:
     """Convert the audio to mono MP3 at a constant 64 kbit/s and 44.1 kHz, which the simplest players read."""
     run_ffmpeg_tool(
-        "ffmpeg", "-y", *SAFE_INPUT_ARGS, "-i", source, "-map", "0:a:0", *STRIP_METADATA_ARGS, "-ac", "1", "-ar", "44100", "-c:a", "libmp3lame",
-        "-b:a", "64k", "-id3v2_version", "3", "-f", "mp3", target,
+        "ffmpeg", "-y", *SAFE_INPUT_ARGS, "-i", source, "-map", "0:a:0", *STRIP_METADATA_ARGS,
+        "-ac", "1", "-ar", "44100", "-c:a", "libmp3lame", "-b:a", "64k", "-id3v2_version", "3", "-f", "mp3", target,
     )  # fmt: skip
 
 
@@ -86,6 +87,7 @@ def join_video_segments(spans: Sequence[Path], source: Path, listing: Path, targ
     """Join video segments and the source's audio into an MP4 that can play before it has fully loaded."""
     listing.write_text("".join(f"file {path.name}\n" for path in spans), encoding="utf-8")
     run_ffmpeg_tool(
-        "ffmpeg", "-y", "-f", "concat", "-i", listing, *SAFE_INPUT_ARGS, "-i", source, "-map", "0:v", "-map", "1:a:0?", *STRIP_METADATA_ARGS,
+        "ffmpeg", "-y", "-f", "concat", "-i", listing, *SAFE_INPUT_ARGS, "-i", source,
+        "-map", "0:v", "-map", "1:a:0?", *STRIP_METADATA_ARGS,
         "-c:v", "copy", "-c:a", "aac", "-ac", "1", "-b:a", "64k", "-movflags", "+faststart", "-f", "mp4", target,
     )  # fmt: skip

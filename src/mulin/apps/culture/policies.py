@@ -55,7 +55,7 @@ class ActivityPolicy:
     """Permissions for activities and occasions: anybody may read them, only organisers may change them."""
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
-        """Return all rows, or for the purpose `list_activities_run_by` only those of activities that the viewer runs."""
+        """Return all rows, or for the purpose `run` only those of activities that the viewer runs."""
         if purpose != "run":
             return rows
         return rows.filter(

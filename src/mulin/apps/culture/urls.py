@@ -5,7 +5,7 @@ from __future__ import annotations
 from django.urls import URLPattern, path
 
 from mulin.apps.culture import association_urls, lesson_urls
-from mulin.apps.culture.desk import activities as running
+from mulin.apps.culture.desk import activities as activities_desk
 from mulin.apps.culture.desk import cardless_review, occasions, pasted_sign_ups, sign_ups
 from mulin.apps.culture.views import activities, cardless, printing
 
@@ -18,9 +18,9 @@ urlpatterns: list[URLPattern] = [
     path("activities/<str:number>/receipt/", cardless.show_sign_up_receipts, name="receipt"),
     path("activities/<str:number>/<slug:name>.pdf", printing.download_activity_poster, name="notice"),
     path("activities/<str:number>/draw.<slug:what>", activities.download_draw_file, name="draw"),
-    path("desk/activities/", running.list_managed_activities, name="desk"),
-    path("desk/activities/new/", running.create_activity, name="new"),
-    path("desk/activities/<str:number>/", running.manage_activity, name="keep"),
+    path("desk/activities/", activities_desk.list_managed_activities, name="desk"),
+    path("desk/activities/new/", activities_desk.create_activity, name="new"),
+    path("desk/activities/<str:number>/", activities_desk.manage_activity, name="keep"),
     path("desk/activities/<str:number>/<int:order>/", occasions.manage_occasion, name="occasion"),
     path("desk/activities/<str:number>/sign-ups/", sign_ups.list_activity_sign_ups, name="sign_ups"),
     path("desk/activities/<str:number>/helpers/", sign_ups.list_activity_helpers, name="helpers"),

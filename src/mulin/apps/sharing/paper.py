@@ -20,7 +20,7 @@ from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date, is_english_active
 from mulin.core.people.models import Person
 from mulin.core.places import opening_hours
-from mulin.core.places.opening_hours_parser import parse_opening_hours as hours_of
+from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict, get_community_title
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require
@@ -103,7 +103,7 @@ def render_loan_receipt(person: Person, rows: Sequence[Loan], now: datetime) -> 
         by_station.setdefault(loan.station, []).append(_build_receipt_line(loan, times))
     blocks: list[Any] = [typeset.Paragraph(person.name)]
     for station, steps in by_station.items():
-        hours = opening_hours.describe_opening_hours(hours_of(station.facility.hours))
+        hours = opening_hours.describe_opening_hours(parse_opening_hours(station.facility.hours))
         blocks += [typeset.Heading(str(station)), typeset.Steps(steps), typeset.Paragraph(hours)]
     blocks.append(typeset.Paragraph(_("来不及还，打个电话就能续借。") if by_station else _("现在没有借着的。")))
     first = next(iter(by_station), None)
@@ -149,7 +149,7 @@ def render_new_books_poster(station: Station, address: str, now: datetime) -> Ht
     require(items, _("这两个月没有新登记的书。"))
     blocks: list[Any] = [
         typeset.Steps([typeset.Step(str(item), f"{item.author} {item.call_number}"[-60:], "line") for item in items]),
-        typeset.Paragraph(opening_hours.describe_opening_hours(hours_of(station.facility.hours))),
+        typeset.Paragraph(opening_hours.describe_opening_hours(parse_opening_hours(station.facility.hours))),
         typeset.Paragraph(_("出门不方便的，打个电话，邻居给您送上门。")),
     ]
     piece = typeset.LargePrint(

@@ -18,7 +18,7 @@ from mulin.apps.sharing import paper
 from mulin.apps.sharing.actions import reservations, waiting_list
 from mulin.apps.sharing.forms import LoanRequestForm
 from mulin.apps.sharing.models import HOLDING_STATES, OPEN_STATES, Item, ItemKind, Loan, Station
-from mulin.apps.sharing.queries import catalogue as listed
+from mulin.apps.sharing.queries import catalogue as catalogue_queries
 from mulin.apps.sharing.queries import loans, scanning, stations, yearly_totals
 from mulin.apps.sharing.rules.call_numbers import CLASSES
 from mulin.apps.sharing.rules.lending_terms import get_requested_span
@@ -28,7 +28,7 @@ from mulin.core.groups.queries import list_groups_managed_by
 from mulin.core.i18n.language import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.places import bookings, opening_hours
-from mulin.core.places.opening_hours_parser import parse_opening_hours as hours_of
+from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import get_community_title
 from mulin.core.records import retention
 from mulin.core.records.days import to_local_date
@@ -42,7 +42,7 @@ State = Loan.State
 def _describe_station_hours(station: Station, now: datetime) -> tuple[Station, str, bool | None]:
     return (
         station,
-        opening_hours.describe_opening_hours(hours_of(station.facility.hours)),
+        opening_hours.describe_opening_hours(parse_opening_hours(station.facility.hours)),
         stations.is_station_open(station, now),
     )
 
@@ -56,11 +56,13 @@ def show_catalogue(request: Request) -> HttpResponse:
     words = asked.get("q", "").replace("\x00", "").strip(" \u3000。《》")[:60]
     kind = asked["kind"] if asked.get("kind") in ItemKind.values else ""
     letter = asked["class"] if asked.get("class") in CLASSES else ""
-    rows = gate.filter_visible(listed.search_catalogue(words, kind=kind, letter=letter, station=at), viewer, "search")
+    rows = gate.filter_visible(
+        catalogue_queries.search_catalogue(words, kind=kind, letter=letter, station=at), viewer, "search"
+    )
     shown = Paginator(rows[:MOST_FOUND] if words else rows, ROWS).get_page(asked.get("page"))
     context = {
         "page": shown,
-        "rows": listed.pair_items_with_stations(list(shown), serving),
+        "rows": catalogue_queries.pair_items_with_stations(list(shown), serving),
         "stations": [_describe_station_hours(one, now) for one in ([at] if at else serving)],
         "choices": {"serving": serving, "kinds": ItemKind.choices, "classes": CLASSES.items()},
         "asked": {"words": words, "kind": kind, "letter": letter, "at": at},
@@ -146,8 +148,8 @@ def show_catalogue_item(request: Request, uuid: UUID) -> HttpResponse:
     row = gate.get_visible_or_404(
         Item.objects.select_related("picture", "station__facility"), viewer, "read", uuid=uuid
     )
-    every = list(listed.list_item_copies([row]))
-    copies = [copy for copy in every if copy.state not in listed.GONE_STATES]
+    every = list(catalogue_queries.list_item_copies([row]))
+    copies = [copy for copy in every if copy.state not in catalogue_queries.GONE_STATES]
     kept = list(stations.list_managed_stations(viewer, to_local_date(now))) if viewer.ref else []
     keeper = viewer.can_somewhere(stations.LEND_PERMISSION) or any(copy.station in kept for copy in copies)
     form = None

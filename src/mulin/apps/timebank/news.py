@@ -30,8 +30,14 @@ MAX_SERVICES_LISTED, MAX_HELPERS_NAMED = 4, 12
 def format_minutes_in_chinese(minutes: int) -> str:
     """Format minutes as hours and minutes in colloquial Chinese.
 
-    >>> format_minutes_in_chinese(45), format_minutes_in_chinese(120), format_minutes_in_chinese(150), format_minutes_in_chinese(125)
-    ('45分钟', '2小时', '2个半小时', '2小时5分钟')
+    >>> format_minutes_in_chinese(45)
+    '45分钟'
+    >>> format_minutes_in_chinese(120)
+    '2小时'
+    >>> format_minutes_in_chinese(150)
+    '2个半小时'
+    >>> format_minutes_in_chinese(125)
+    '2小时5分钟'
     """
     hours, rest = divmod(minutes, 60)
     if not hours:
@@ -99,7 +105,8 @@ def _describe_ledger_head() -> Iterator[str]:
     """Yield a sentence with the ledger's head, by which a reader who keeps the paper can detect a rewrite."""
     end = find_anchored_head()
     if end:
-        yield f"时间都记在一本账里，到{format_chinese_date(end.day)}有{end.rows}行，末尾是{end.head}。改了一行，末尾就不一样。"
+        day = format_chinese_date(end.day)
+        yield f"时间都记在一本账里，到{day}有{end.rows}行，末尾是{end.head}。改了一行，末尾就不一样。"
 
 
 def register_news() -> None:

@@ -51,7 +51,8 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
             signed.clearing.drawn_at, _("社区之间的结算单"), signed.objection or _("签了"), signed.place.path
         )
     for asked in Application.objects.filter(person=person).order_by("pk"):
-        text = f"{asked.get_kind_display()} {format_minutes(asked.minutes)} {asked.get_state_display()} {asked.words}".strip()
+        duration = format_minutes(asked.minutes)
+        text = f"{asked.get_kind_display()} {duration} {asked.get_state_display()} {asked.words}".strip()
         yield PersonalDataRow(asked.asked_at, _("卡上的申请"), text, asked.place_path)
     for skill in Skill.objects.filter(person=person).order_by("pk"):
         yield PersonalDataRow(skill.agreed_at, _("邻居的本事"), f"{skill.called} {skill.words}", person.place_path)

@@ -51,7 +51,7 @@ class Visit(models.Model):
     recorder = models.CharField(max_length=36, blank=True)
     confirmer = models.CharField(max_length=36, blank=True)
     confirmed_at = models.DateTimeField(null=True, blank=True)
-    asked_at = models.DateTimeField(null=True, blank=True)  # somebody who works there asked what it was (`SAY_MORE`)
+    asked_at = models.DateTimeField(null=True, blank=True)  # when a worker asked about the problem found
     pair_ended_at = models.DateTimeField(null=True, blank=True)  # set when the end of the pair is what cancelled it
     lapsed = models.BooleanField(default=False, db_default=False)  # cancelled only because no slip had come
 

@@ -70,9 +70,10 @@ def build_pairing_input(path: str, now: datetime) -> PairingInput:
         .order_by("pk")
     )
     agreed = set(
-        Consent.objects.filter(purpose=Purpose.CARE, withdrawn_at=None, person__in=[row.person_id for row in homes])
-        .values_list("person", flat=True)
-    )  # fmt: skip
+        Consent.objects.filter(
+            purpose=Purpose.CARE, withdrawn_at=None, person__in=[row.person_id for row in homes]
+        ).values_list("person", flat=True)
+    )
     today = to_local_date(now)
     # A pair that the engine does not decide on is kept, so it takes up room: elsewhere, lapsed, or as a stand-in.
     decided = [row.person_id for row in homes if row.person_id in agreed and row.expires_on >= today]
@@ -172,7 +173,10 @@ def _compute_mean_walk(walks: list[int]) -> int:
 
 
 def _clamp_extra_seconds(seconds: int, problem: pairing.Problem) -> int:
-    """Return an alternative's extra walking seconds, or `DISPLACES_OTHERS` if it is really the price of a full helper."""
+    """Return the next best helper's extra walking seconds, or `DISPLACES_OTHERS` if that helper is full.
+
+    The solver then reports the price of displacing another household, which is not a walking time.
+    """
     return DISPLACES_OTHERS if seconds > int(problem.cost.max()) + problem.load_cost[-1] else seconds
 
 

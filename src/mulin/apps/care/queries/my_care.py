@@ -12,8 +12,7 @@ from django.utils.functional import Promise
 
 from mulin.apps.care.models import OPEN, Assessment, Helper, Pair, Visit
 from mulin.apps.care.queries.pairs import load_current_assessments
-from mulin.apps.care.rules.codes import NEEDS, TIPS, Text
-from mulin.apps.care.rules.codes import list_code_labels as words
+from mulin.apps.care.rules.codes import NEEDS, TIPS, Text, list_code_labels
 from mulin.core import gate
 from mulin.core.access import tokens
 from mulin.core.gate import Viewer
@@ -60,7 +59,9 @@ def list_helped_households(pairs: Iterable[Pair], day: date) -> list[HelpedHouse
     found = []
     for pair in pairs:
         stands = known.get(pair.person_id)
-        needed, tips = (words(stands.needs, NEEDS), words(stands.tips, TIPS)) if stands else ([], [])
+        needed, tips = (
+            (list_code_labels(stands.needs, NEEDS), list_code_labels(stands.tips, TIPS)) if stands else ([], [])
+        )
         found.append(HelpedHousehold(pair, needed, tips, coming.get(pair.pk, []), bool(stands and stands.paused_until)))
     return found
 
@@ -74,7 +75,7 @@ def list_pairs_awaiting_helper(viewer: Viewer) -> list[tuple[Pair, list[str | Pr
     """Return the proposed pairs that the viewer must answer as helper, with their needs; show no name or address."""
     rows = list(gate.filter_visible(Pair.objects.filter(helper_yes_at=None), viewer, "asked").order_by("pk"))
     known = load_current_assessments(row.person_id for row in rows)
-    return [(row, words(known[row.person_id].needs, NEEDS)) for row in rows if row.person_id in known]
+    return [(row, list_code_labels(known[row.person_id].needs, NEEDS)) for row in rows if row.person_id in known]
 
 
 def group_own_pairs(viewer: Viewer, now: datetime) -> dict[str, list[Pair]]:

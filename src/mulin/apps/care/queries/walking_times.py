@@ -29,8 +29,12 @@ def get_building_path(place: Place) -> str:
 def estimate_walk_from_paths(one: str, other: str) -> int:
     """Estimate the walking seconds between two place paths; return -1 if they are in different communities.
 
-    >>> estimate_walk_from_paths("BG/GH/3/", "BG/GH/3/"), estimate_walk_from_paths("BG/GH/3/", "BG/GH/4/"), estimate_walk_from_paths("BG/GH/3/", "BG/YX/3/")
-    (60, 300, -1)
+    >>> estimate_walk_from_paths("BG/GH/3/", "BG/GH/3/")
+    60
+    >>> estimate_walk_from_paths("BG/GH/3/", "BG/GH/4/")
+    300
+    >>> estimate_walk_from_paths("BG/GH/3/", "BG/YX/3/")
+    -1
     """
     if one == other:
         return SAME_BUILDING_S

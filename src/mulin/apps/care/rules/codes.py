@@ -50,7 +50,7 @@ OUTCOMES: dict[str, Text] = {
 }
 EYES = "eyes"
 NOT_MET, DANGER = "nobody", "danger"
-FOLLOW_UP_OUTCOMES = ("thing", "worse", DANGER)  # somebody who works there has to ask what it is
+FOLLOW_UP_OUTCOMES = ("thing", "worse", DANGER)  # a worker must ask the helper for details
 
 
 def split_codes(codes: str) -> list[str]:

@@ -10,7 +10,7 @@ from django.shortcuts import redirect, render
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.care.actions.contacts import create_contact_request as ask_contact
+from mulin.apps.care.actions.contacts import create_contact_request
 from mulin.apps.care.queries import contacts as queries
 from mulin.apps.care.queries.my_care import list_current_helpers
 from mulin.core.people.models import Person
@@ -46,6 +46,6 @@ def request_contact(request: Request, uuid: UUID) -> HttpResponse:
     person = get_signed_in_resident(viewer)
     contact = queries.get_contact_or_404(uuid, person, viewer)
     with refusal_as_message(request, messages.WARNING):
-        ask_contact(contact=contact, person=person, by=viewer, now=timezone.now())
+        create_contact_request(contact=contact, person=person, by=viewer, now=timezone.now())
         messages.success(request, _("说好了，%(name)s一天之内联系您。") % {"name": contact.name})
     return redirect("care:mine")

@@ -17,7 +17,7 @@ from mulin.core.events import ResolutionRevoked, ResolutionTookEffect
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.office_holders import ServingMember
 from mulin.core.meetings import actions as meetings
-from mulin.core.meetings import queries as sittings
+from mulin.core.meetings import queries as meeting_queries
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.rules.statutory import ADULT, MEMBER_ASSEMBLY
 from mulin.core.people.ages import compute_latest_birth_date
@@ -48,7 +48,7 @@ def _get_or_open_next_meeting(held: BooksTransaction, codes: tuple[str, ...]) ->
     for row in (
         coming.exclude(starts_at__lt=writer.now + MATERIAL_READING_PERIOD).select_related("thread").order_by("pk")
     ):
-        if row.procedure.partition("@")[0] in codes and not sittings.load_meeting_state(row).notices:
+        if row.procedure.partition("@")[0] in codes and not meeting_queries.load_meeting_state(row).notices:
             return row
     place = find_community_of_path(group.place_path)
     assert place is not None  # noqa: S101  books are opened only inside one
@@ -67,7 +67,7 @@ def _put_on_agenda(held: BooksTransaction, row: Draft, codes: tuple[str, ...], t
     item = meeting.agenda.filter(about=row.thread.number).first()
     if item is None:
         item = meetings.add_agenda_item(**words, **how)
-    elif motion in sittings.load_meeting_state(meeting).items[item.order].material:
+    elif motion in meeting_queries.load_meeting_state(meeting).items[item.order].material:
         return meeting
     elif (item.title, item.purpose) != (words["title"], purpose):
         meetings.correct_agenda_item(order=item.order, **words, **how)
@@ -132,7 +132,7 @@ def _may_meeting_decide_draft(meeting: Meeting, row: Draft) -> bool:
         return False
     if row.books.has_members:
         return meeting.convenor_id == row.books.group_id
-    return row.books.place_path.startswith(sittings.load_meeting_state(meeting).part)
+    return row.books.place_path.startswith(meeting_queries.load_meeting_state(meeting).part)
 
 
 def _find_binding_obstacle(row: Draft, event: ResolutionTookEffect) -> str:
@@ -142,7 +142,7 @@ def _find_binding_obstacle(row: Draft, event: ResolutionTookEffect) -> str:
         return "motion"
     if not _may_meeting_decide_draft(meeting, row):
         return "body"
-    item = sittings.load_meeting_state(meeting).items[event.item]
+    item = meeting_queries.load_meeting_state(meeting).items[event.item]
     # The number of an amendment is its contract's, so only the material shows that it was announced.
     announced = not isinstance(row, Amendment) or motions.format_draft_motion(row) in item.material
     return "" if item.about == row.thread.number and announced else "agenda"

@@ -128,7 +128,8 @@ def _generate_instalments(terms: RentTerms, months: int, since: date) -> Iterato
 def list_instalments(terms: RentTerms, since: date | None = None) -> Iterator[Instalment]:
     """Return the rent instalments from `since` on. A year's add up to its rent; a short last one is prorated.
 
-    >>> [due.fen for due in list_instalments(RentTerms(date(2026, 1, 1), date(2027, 2, 14), 100_001, months=6, rise=1000))]
+    >>> terms = RentTerms(date(2026, 1, 1), date(2027, 2, 14), 100_001, months=6, rise=1000)
+    >>> [due.fen for due in list_instalments(terms)]
     [50000, 50001, 13674]
     """
     first = since or terms.starts_on

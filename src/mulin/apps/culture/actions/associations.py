@@ -109,16 +109,26 @@ def found_association(
         Place.objects.select_for_update(no_key=True).get(pk=place.pk)  # two of one name would both find none
         group = _find_unfiled_namesake(about.name, place.path)
         thread = writer.open_thread(
-            kind=THREAD, place_code=place.code, place_path=place.path, state=associations.IDEA, year=to_local_date(now).year,
-            title=collapse_whitespace(about.name), public=True,
-        )  # fmt: skip
+            kind=THREAD,
+            place_code=place.code,
+            place_path=place.path,
+            state=associations.IDEA,
+            year=to_local_date(now).year,
+            title=collapse_whitespace(about.name),
+            public=True,
+        )
         new = group is None
         if group is None:
             # As the system: permission was checked above, and workers have none for groups in general.
             group = groups.create_group(
-                key=thread.number, kind=GroupKind.ASSOCIATION, name=about.name, place=place, phone=about.phone,
-                by=SYSTEM, now=now,
-            )  # fmt: skip
+                key=thread.number,
+                kind=GroupKind.ASSOCIATION,
+                name=about.name,
+                place=place,
+                phone=about.phone,
+                by=SYSTEM,
+                now=now,
+            )
         elif about.phone:
             group.phone = collapse_whitespace(about.phone)
             group.save(update_fields=["phone"])
@@ -251,9 +261,16 @@ def return_filing_request(*, number: str, why: str, by: Viewer, now: datetime) -
 
 
 def record_association_filing(
-    *, number: str, step: str, papers: Collection[str], by: Viewer, now: datetime, on: date | None = None,
-    fen: int = 0, code: str = "",
-) -> None:  # fmt: skip
+    *,
+    number: str,
+    step: str,
+    papers: Collection[str],
+    by: Viewer,
+    now: datetime,
+    on: date | None = None,
+    fen: int = 0,
+    code: str = "",
+) -> None:
     """Record an association's filing, or its registration by the civil affairs authority.
 
     The requirements in force on the day `on` apply.

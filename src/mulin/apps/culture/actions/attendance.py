@@ -66,7 +66,7 @@ def _send_shifts_to_timebank(
 
 
 def _get_attendee_key(row: SignUp | Presence) -> int | str:
-    """Return the key that identifies an attendee, like `attendance.get_attendee_key` but without loading the person."""
+    """Return the key that identifies an attendee, like `get_attendee_key` but without loading the person."""
     return row.person_id or attendance.get_attendee_key(row)
 
 

@@ -209,7 +209,8 @@ def _apply_occasion_move(held: ActivityTransaction, row: Occasion, to: OccasionP
     held.writer.add_entry(activity.thread, "occasion_moved", {"occasion": serialize_occasion(row)})
     busy = _release_busy_helpers(held, row)
     notify_date_changes(held, [(row, before)])
-    text = f"原定{format_spoken_time(was)}的一场改在{format_spoken_time(row.starts_at)}。那时您另有安排，这一场就不请您帮忙了。"
+    old_time, new_time = format_spoken_time(was), format_spoken_time(row.starts_at)
+    text = f"原定{old_time}的一场改在{new_time}。那时您另有安排，这一场就不请您帮忙了。"
     held.notify_people((one.person, private_notices.format_arrangement_reference("CC", row.uuid), text) for one in busy)
 
 

@@ -29,7 +29,8 @@ def _build_placed_wording(activity: Activity, row: SignUp, first: Occasion | Non
             f"“{activity.title}”：{news}眼下没有要办的场次。", ShortMessage("有名额，眼下不办", title=activity.title)
         )
     place = f"{first.room.name if first.room else ''}{first.spot}"
-    text = f"“{activity.title}”：{news}请{format_spoken_time(first.starts_at)}到{place}。{'来不了请说一声。' if drawn else ''}"
+    request = "来不了请说一声。" if drawn else ""
+    text = f"“{activity.title}”：{news}请{format_spoken_time(first.starts_at)}到{place}。{request}"
     brief = f"有名额，{format_brief_time(first.starts_at)}到{place}"
     return MessageWording(
         text, ShortMessage(brief, TemplateKind.DATE, activity.title, "有名额了", first.starts_at, place=place)

@@ -22,7 +22,7 @@ from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries import activities, sign_up_lists
 from mulin.apps.culture.queries.activities import ProgrammeSlot
 from mulin.apps.culture.rules import kinds
-from mulin.apps.culture.rules.money import KINDS as MONEY
+from mulin.apps.culture.rules.money import KINDS as MONEY_KINDS
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.groups.queries import list_groups_managed_by
@@ -302,8 +302,8 @@ def manage_activity(request: Request, number: str) -> HttpResponse:
             "past": [slot for slot in file.past if not slot.unrolled][-DATES:],
             "latest": listed.select_related("person").order_by("-pk")[:LATEST] if row.traits.signs_up else [],
             "sums": sign_up_lists.compute_sign_up_totals(row) if row.traits.signs_up else None,
-            "real": money.build_money_table(file.money, MONEY),
-            "planned": money.build_money_table(file.money, MONEY, planned=True),
+            "real": money.build_money_table(file.money, MONEY_KINDS),
+            "planned": money.build_money_table(file.money, MONEY_KINDS, planned=True),
             "history": list_activity_history(row),
         }
 

@@ -13,7 +13,7 @@ from django.utils.translation import pgettext_lazy
 from mulin.apps.culture.actions import associations as actions
 from mulin.apps.culture.actions.associations import FILE, RUN
 from mulin.apps.culture.desk.activity_desk import DOING, DONE, ENDED, WAITING
-from mulin.apps.culture.forms import associations as typed
+from mulin.apps.culture.forms import associations as association_forms
 from mulin.apps.culture.models import Association, FilingRule
 from mulin.apps.culture.queries import associations as queries
 from mulin.apps.culture.rules import associations
@@ -57,7 +57,7 @@ def _filter_states(rows: QuerySet[Association], ticked: list[str]) -> QuerySet[A
 
 
 def _build_list_actions(by: Viewer) -> dict[str, Action]:
-    def found(form: typed.FoundAssociationForm) -> str:
+    def found(form: association_forms.FoundAssociationForm) -> str:
         said = {name: form.cleaned_data[name] for name in ("place", "founders", "key")}
         associations.require_resident_founders(
             said["founders"], form.cleaned_data["name"]
@@ -67,7 +67,7 @@ def _build_list_actions(by: Viewer) -> dict[str, Action]:
         )
         return reverse("culture:association_keep", args=[row.number])
 
-    def set_terms(form: typed.FilingRequirementsForm) -> None:
+    def set_terms(form: association_forms.FilingRequirementsForm) -> None:
         step, key = form.cleaned_data["step"], form.cleaned_data["key"]
         actions.set_filing_requirements(step=step, terms=form.terms(), by=by, now=timezone.now(), key=key)
 
@@ -75,7 +75,7 @@ def _build_list_actions(by: Viewer) -> dict[str, Action]:
         "found": Action(
             _("新建社团"),
             found,
-            partial(typed.FoundAssociationForm, places=list_permitted_places(by, RUN)),
+            partial(association_forms.FoundAssociationForm, places=list_permitted_places(by, RUN)),
             note=_("社团资料立即公开。下一步登记成员，人数够了即可申请备案。"),
             icon="plus",
         )
@@ -84,7 +84,7 @@ def _build_list_actions(by: Viewer) -> dict[str, Action]:
         offered["terms"] = Action(
             _("修改备案条件"),
             set_terms,
-            typed.FilingRequirementsForm,
+            association_forms.FilingRequirementsForm,
             note=_("对全街道生效，连同文件依据一起公开。"),
             button=_("保存"),
             icon="scale",

@@ -19,7 +19,7 @@ from mulin.apps.culture.desk.association_list import (
     build_association_state_cell,
     list_filing_requirements,
 )
-from mulin.apps.culture.forms import associations as typed
+from mulin.apps.culture.forms import associations as association_forms
 from mulin.apps.culture.models import Association, FilingRule
 from mulin.apps.culture.queries import associations as queries
 from mulin.apps.culture.rules import associations
@@ -74,7 +74,7 @@ def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRu
         return build(
             label,
             lambda sent: actions.record_association_filing(step=step, **sent.cleaned_data, **how),
-            partial(typed.FilingForm, step=step, rules=rules),
+            partial(association_forms.FilingForm, step=step, rules=rules),
             note=_("结果和依据公开，负责人会收到通知。"),
             intro="culture/filing_intro.html",
             icon="shield-check",
@@ -93,7 +93,7 @@ def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRu
         "sleep": build(
             _("暂停活动"),
             lambda form: actions.suspend_or_close_association(for_good=False, **form.cleaned_data, **how),
-            typed.AssociationReasonForm,
+            association_forms.AssociationReasonForm,
             offered=state in associations.ACTIVE,
             note=_("须先取消还没办的场次。以后可以恢复。"),
             icon="pause",
@@ -113,7 +113,7 @@ def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRu
         found["back"] = build(
             _("退回申请"),
             lambda form: actions.return_filing_request(**form.cleaned_data, **how),
-            typed.AssociationReasonForm,
+            association_forms.AssociationReasonForm,
             offered=bool(row.applied_at),
             note=_("负责人会收到通知，补齐后可以再申请。"),
             icon="undo-2",
@@ -125,7 +125,7 @@ def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRu
         found["close"] = build(
             _("解散社团"),
             lambda form: actions.suspend_or_close_association(for_good=True, **form.cleaned_data, **how),
-            typed.AssociationReasonForm,
+            association_forms.AssociationReasonForm,
             offered=state != associations.CLOSED and (files or state == associations.IDEA),
             note=_("解散以后不能恢复。备过案的，今年的账会一起公示。"),
             icon="circle-x",
@@ -141,7 +141,10 @@ def _build_member_actions(row: Association, by: Viewer, members: list[Person]) -
         "describe": build(
             _("编辑资料"),
             lambda form: actions.update_association(about=form.about(), based_on=form.cleaned_data["based_on"], **how),
-            partial(typed.EditAssociationForm, initial=told | {"based_on": actions.compute_association_version(row)}),
+            partial(
+                association_forms.EditAssociationForm,
+                initial=told | {"based_on": actions.compute_association_version(row)},
+            ),
             offered=alive,
             note=_("这些内容都在社团的页面上公开。"),
             button=_("保存"),
@@ -150,7 +153,7 @@ def _build_member_actions(row: Association, by: Viewer, members: list[Person]) -
         "release": build(
             _("登记退出"),
             lambda form: actions.remove_association_member(person=form.members[form.cleaned_data["member"]], **how),
-            partial(typed.RemoveMemberForm, members=members),
+            partial(association_forms.RemoveMemberForm, members=members),
             offered=alive and bool(members),
             note=_("负责人退出以前，须先变更负责人。"),
             icon="log-out",
@@ -160,9 +163,9 @@ def _build_member_actions(row: Association, by: Viewer, members: list[Person]) -
         found["admit"] = build(
             _("新增成员"),
             lambda form: actions.add_association_members(
-                people=typed.resolve_typed_people(form.cleaned_data["names"], by), **how
+                people=association_forms.resolve_typed_people(form.cleaned_data["names"], by), **how
             ),
-            typed.AddMembersForm,
+            association_forms.AddMembersForm,
             offered=alive,
             note=_("只公开成员人数，不公开名单。"),
             icon="plus",
@@ -170,7 +173,7 @@ def _build_member_actions(row: Association, by: Viewer, members: list[Person]) -
         found["lead"] = build(
             _("变更负责人"),
             lambda form: actions.change_association_leader(leader=resolve_person_field(form, "leader", by), **how),
-            typed.LeaderForm,
+            association_forms.LeaderForm,
             offered=alive,
             note=_("原负责人从此不能再管理这个社团。"),
             icon="user-round",
@@ -188,7 +191,7 @@ def _build_money_actions(row: Association, by: Viewer, lines: list[Money], year:
         said = form.cleaned_data
         money.reverse_money_line(row.thread, said["line"], why=said["why"], by=by, now=now, key=said["key"])
 
-    def post(form: typed.AccountYearForm) -> str:
+    def post(form: association_forms.AccountYearForm) -> str:
         actions.post_annual_account(**form.cleaned_data, number=row.number, by=by, now=now)
         return reverse("culture:association_keep", args=[row.number], query=form.cleaned_data)
 
@@ -212,7 +215,7 @@ def _build_money_actions(row: Association, by: Viewer, lines: list[Money], year:
         "post": build(
             _("公示年度账目"),
             post,
-            partial(typed.AccountYearForm, initial={"year": year["chosen"]}),
+            partial(association_forms.AccountYearForm, initial={"year": year["chosen"]}),
             offered=not year["stands"],
             note=_("这些数字立即公开并记入公开台账，随后可以打印张贴。"),
             intro="culture/year_intro.html",

@@ -19,7 +19,7 @@ from mulin.apps.culture.actions import lessons as actions
 from mulin.apps.culture.actions import recording_uploads
 from mulin.apps.culture.actions.lessons import PUBLISH, WRITE
 from mulin.apps.culture.desk.activity_desk import DOING, DONE, ENDED, WAITING
-from mulin.apps.culture.forms import lessons as typed
+from mulin.apps.culture.forms import lessons as lesson_forms
 from mulin.apps.culture.forms.associations import resolve_typed_people
 from mulin.apps.culture.models import Activity, Lesson, Upload
 from mulin.apps.culture.rules.captions import MAX_CAPTION_BYTES
@@ -89,7 +89,7 @@ def list_managed_lessons(request: Request) -> HttpResponse:
     viewer = request.viewer
     places = list_permitted_places(viewer, WRITE)
 
-    def begin(form: typed.NewLessonForm) -> str:
+    def begin(form: lesson_forms.NewLessonForm) -> str:
         said = form.cleaned_data
         row = actions.create_lesson(
             words=form.words(), place=said["place"], by=viewer, now=timezone.now(), key=said["key"]
@@ -100,7 +100,7 @@ def list_managed_lessons(request: Request) -> HttpResponse:
     new = Action(
         _("新建课时"),
         begin,
-        partial(typed.NewLessonForm, places=places, courses=_list_selectable_courses(viewer)),
+        partial(lesson_forms.NewLessonForm, places=places, courses=_list_selectable_courses(viewer)),
         note=_("先保存为草稿，再上传录像或录音。经他人审核后才公开。"),
         button=_("保存草稿"),
         icon="plus",
@@ -143,7 +143,7 @@ def _build_lesson_actions(row: Lesson, by: Viewer, *, waits: bool) -> dict[str, 
     who: dict[str, Any] = {"number": row.number, "by": by}
     how = who | {"now": timezone.now()}
     draft, recorded = row.state == State.DRAFT, bool(row.film or row.sound)
-    words = {name: getattr(row, name) for name in typed.LessonContentForm.base_fields} | {
+    words = {name: getattr(row, name) for name in lesson_forms.LessonContentForm.base_fields} | {
         "based_on": actions.compute_lesson_version(row)
     }
 
@@ -157,7 +157,7 @@ def _build_lesson_actions(row: Lesson, by: Viewer, *, waits: bool) -> dict[str, 
         "save": Action(
             _("编辑讲义"),
             lambda form: actions.update_lesson_draft(words=form.words(), based_on=form.cleaned_data["based_on"], **how),
-            partial(typed.EditLessonForm, initial=words, courses=_list_selectable_courses(by, row.course_id)),
+            partial(lesson_forms.EditLessonForm, initial=words, courses=_list_selectable_courses(by, row.course_id)),
             offered=draft,
             note=_("草稿不公开。参与修改的人不能审核这一课。"),
             button=_("保存"),
@@ -166,7 +166,7 @@ def _build_lesson_actions(row: Lesson, by: Viewer, *, waits: bool) -> dict[str, 
         "upload": Action(
             _("上传录像或录音"),
             whole,
-            typed.RecordingForm,
+            lesson_forms.RecordingForm,
             offered=draft,
             note=_("中断后再选同一个文件，会接着上传。"),
             fields="culture/upload_fields.html",
@@ -177,7 +177,7 @@ def _build_lesson_actions(row: Lesson, by: Viewer, *, waits: bool) -> dict[str, 
             lambda form: actions.set_lesson_captions(
                 data=form.cleaned_data["captions"].read(MAX_CAPTION_BYTES + 1), **who
             ),
-            typed.CaptionsForm,
+            lesson_forms.CaptionsForm,
             offered=draft and bool(row.film),
             note=_("字幕随录像一起发布。"),
             icon="upload",
@@ -194,7 +194,7 @@ def _build_lesson_actions(row: Lesson, by: Viewer, *, waits: bool) -> dict[str, 
             lambda form: actions.submit_lesson_for_review(
                 shown=resolve_typed_people(form.cleaned_data.get("shown", ""), by), **how
             ),
-            partial(typed.SubmitLessonForm, recorded=recorded),
+            partial(lesson_forms.SubmitLessonForm, recorded=recorded),
             offered=draft,
             note=_("由书记或街道办审核。提交后要再修改，须先退回。"),
             icon="send",
@@ -202,7 +202,7 @@ def _build_lesson_actions(row: Lesson, by: Viewer, *, waits: bool) -> dict[str, 
         "back": Action(
             _("退回修改"),
             lambda form: actions.return_lesson_to_draft(**form.cleaned_data, **how),
-            typed.ReviewNoteForm,
+            lesson_forms.ReviewNoteForm,
             offered=row.state in {State.REVIEW, State.PUBLISHED},
             note=_("已发布的会先撤下，修改后须重新审核。"),
             icon="undo-2",
@@ -280,7 +280,7 @@ def manage_lesson(request: Request, number: str) -> HttpResponse:
 def upload_recording_chunk(request: Request, number: str) -> HttpResponse:
     """Receive one chunk of a recording from `upload.js` and answer with the bytes received so far."""
     get_lesson_or_404(request, number, "desk")
-    form = typed.UploadChunkForm(request.POST, request.FILES)
+    form = lesson_forms.UploadChunkForm(request.POST, request.FILES)
     if not form.is_valid():
         return JsonResponse({"refused": _("这个文件没有传上来，请再选一次。")}, status=422)
     said = form.cleaned_data

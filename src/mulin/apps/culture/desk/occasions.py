@@ -17,7 +17,7 @@ from mulin.apps.culture.forms import planning as forms
 from mulin.apps.culture.forms.sign_ups import AttendanceForm, ShiftSignUpForm
 from mulin.apps.culture.forms.step_form import ActivityActionForm
 from mulin.apps.culture.queries import activities
-from mulin.apps.culture.queries import attendance as roll_queries
+from mulin.apps.culture.queries import attendance as attendance_queries
 from mulin.core import gate
 from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.records.days import to_local_date
@@ -33,10 +33,10 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
     row = gate.get_visible_or_404(
         file.row.occasions.select_related("room"), viewer, "read", order=min(order, dates.MAX_OCCASIONS + 1)
     )
-    desk, lines = ActivityDesk(request, file, row), roll_queries.list_attendance_rows(file.row, row)
+    desk, lines = ActivityDesk(request, file, row), attendance_queries.list_attendance_rows(file.row, row)
     on, over = not row.cancelled, row.ends_at <= now
     helpers = [line for line in lines if line.sign_up and line.sign_up.occasion_id]
-    waiting = list(roll_queries.list_occasion_unconfirmed_shifts(row)) if row.came and helpers else []
+    waiting = list(attendance_queries.list_occasion_unconfirmed_shifts(row)) if row.came and helpers else []
     gap = max(0, row.helpers_wanted - len(helpers)) if on and not over else 0
     paper_fits = on and row.helpers_wanted > len(helpers) and paper_sign_ups.may_enter_paper_sign_ups(file.row, viewer)
     wrote = row.recorder in (viewer.person, viewer.ref.rpartition(":")[2])
@@ -109,7 +109,7 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
             desk.build_context()
             | context
             | {
-                "stamp": roll_queries.compute_attendance_checksum(lines),
+                "stamp": attendance_queries.compute_attendance_checksum(lines),
                 "history": list_activity_history(file.row, row.order),
             }
         ),

@@ -19,7 +19,7 @@ from mulin.apps.culture.models import Activity
 from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries.activities import ActivityDetails
 from mulin.apps.culture.rules import formatting, kinds, sign_up_period
-from mulin.apps.culture.rules.money import KINDS as MONEY
+from mulin.apps.culture.rules.money import KINDS as MONEY_KINDS
 from mulin.core.forms.fields import ClockField, DayField, MomentField, TokenField, WholeNumberField
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
@@ -334,7 +334,7 @@ class ActivityMoneyForm(ActivityActionForm, money_forms.MoneyForm):
     field_order = ("planned",)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        super().__init__(*args, kinds=MONEY, **kwargs)
+        super().__init__(*args, kinds=MONEY_KINDS, **kwargs)
 
     def arguments(self) -> dict[str, Any]:
         """Return the line of money and the form token."""

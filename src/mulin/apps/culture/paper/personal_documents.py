@@ -54,10 +54,11 @@ def build_attendance_sheet(frame: ActivityPrintContext, occasion: Occasion) -> L
         for line in lines
     ]
     marks = [Column(title, 2, "center") for title in (_("1 到了"), _("0 没到"), _("2 请假"))]
+    when = formatting.format_day_and_hours(occasion.starts_at, occasion.ends_at)
     return ListSheet(
         title=_("点名册：%(title)s") % {"title": row.title},
         intro=[
-            f"{formatting.format_day_and_hours(occasion.starts_at, occasion.ends_at)} · {occasion.where} · {row.number}",
+            f"{when} · {occasion.where} · {row.number}",
             _("每人打一个勾。没报名也来了的，写在后面的空行里。")
             + " "
             + _("名单号 %(code)s") % {"code": attendance.compute_attendance_checksum(lines)},

@@ -10,7 +10,7 @@ from mulin.apps.culture.paper.page_layout import ActivityPrintContext, build_dat
 from mulin.apps.culture.queries import sign_up_lists
 from mulin.apps.culture.queries.activities import ActivityDetails, group_slots_by_day
 from mulin.apps.culture.rules import formatting
-from mulin.apps.culture.rules.money import KINDS as MONEY
+from mulin.apps.culture.rules.money import KINDS as MONEY_KINDS
 from mulin.core.i18n.language import format_short_date
 from mulin.core.parsing import amounts
 from mulin.core.records import money
@@ -143,7 +143,7 @@ def build_account_posters(frame: ActivityPrintContext) -> list[Poster]:
     sums = [
         [
             format_short_date(one.day),
-            one.what or str(MONEY[one.kind].title),
+            one.what or str(MONEY_KINDS[one.kind].title),
             ("+" if one.incoming else "−") + amounts.format_hundredths(one.fen),
             _("有") if one.receipt else _("没有"),
         ]

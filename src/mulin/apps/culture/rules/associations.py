@@ -32,7 +32,8 @@ STEPS: dict[str, dict[str, str]] = {
 def fold_association_state(verbs: Iterable[str]) -> str:
     """Return an association's state after these entry types, ignoring those that are not transitions.
 
-    >>> fold_association_state(["association_begun", "association_registered", "money", "association_asleep", "association_woke"])
+    >>> entries = ["association_begun", "association_registered", "money", "association_asleep", "association_woke"]
+    >>> fold_association_state(entries)
     'registered'
     """
     state = before = ""

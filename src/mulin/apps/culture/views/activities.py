@@ -28,7 +28,7 @@ from mulin.apps.culture.queries import activities, sign_up_lists
 from mulin.apps.culture.queries.activities import ActivityDetails, group_slots_by_day
 from mulin.apps.culture.rules import formatting, kinds
 from mulin.apps.culture.rules.codes import parse_sign_up_code
-from mulin.apps.culture.rules.money import KINDS as MONEY
+from mulin.apps.culture.rules.money import KINDS as MONEY_KINDS
 from mulin.apps.culture.views import cardless
 from mulin.apps.culture.views.page_forms import ActivityPageForms, FormSpec
 from mulin.core import gate
@@ -124,8 +124,8 @@ def _render_activity_sidebar(file: ActivityDetails) -> SafeString:
         "days": group_slots_by_day(file.coming[:MOST_DATES]),
         "past": group_slots_by_day(file.past[-MOST_DATES:]),
         "lessons": lessons.order_by("published_at") if row.traits.learning else [],
-        "real": money.build_money_table(file.money, MONEY),
-        "planned": money.build_money_table(file.money, MONEY, planned=True),
+        "real": money.build_money_table(file.money, MONEY_KINDS),
+        "planned": money.build_money_table(file.money, MONEY_KINDS, planned=True),
     }
     return render_to_string("culture/activity_beside.html", context)
 
@@ -207,7 +207,8 @@ def download_draw_file(request: Request, number: str, what: str) -> HttpResponse
     text = (
         SCRIPT
         if what == "py"
-        else f"{row.words}\n{row.day_code}\n{row.drawn_for}\n{sample.list_text(sign_up_lists.list_lottery_tickets(row))}\n"
+        else f"{row.words}\n{row.day_code}\n{row.drawn_for}\n"
+        f"{sample.list_text(sign_up_lists.list_lottery_tickets(row))}\n"
     )
     return mark_as_download(
         HttpResponse(text, content_type="text/plain; charset=utf-8"), f"draw.{what}", discloses=NOBODY

@@ -137,9 +137,12 @@ class ErrandForm(TokenForm):
 
     name = forms.CharField(label=_("办事项目名称"), max_length=80, help_text=_("比如：办老年卡"))
     papers = forms.CharField(
-        label=_("所需材料"), required=False, max_length=1000, widget=forms.Textarea(attrs={"rows": 3}),
+        label=_("所需材料"),
+        required=False,
+        max_length=1000,
+        widget=forms.Textarea(attrs={"rows": 3}),
         help_text=_("一行写一样"),
-    )  # fmt: skip
+    )
 
 
 class FacilityPhotoForm(forms.Form):

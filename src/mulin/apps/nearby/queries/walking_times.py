@@ -45,8 +45,8 @@ class WalkingTimes:
 class NearestFacility:
     """The nearest facility of one need, with the walking time to it.
 
-    `seconds` is -1 beyond `SEARCH_LIMIT_SECONDS`; `at` is the facility's index. `unplaced` is set where none lies within
-    ten minutes, but the community has one without coordinates that might.
+    `seconds` is -1 beyond `SEARCH_LIMIT_SECONDS`; `at` is the facility's index. `unplaced` is set where none lies
+    within ten minutes, but the community has one without coordinates that might.
     """
 
     number: int  # of the line on the page and the mark on the map

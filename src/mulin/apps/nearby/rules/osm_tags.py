@@ -36,8 +36,12 @@ _NON_RESIDENTIAL = frozenset(
 def get_need_from_tags(tags: Mapping[str, str]) -> str:
     """Return the code of the need that OpenStreetMap tags describe; empty if none, or if it is private.
 
-    >>> get_need_from_tags({"amenity": "pharmacy"}), get_need_from_tags({"shop": "tailor"}), get_need_from_tags({"shop": "boat"})
-    ('pharmacy', 'repair', '')
+    >>> get_need_from_tags({"amenity": "pharmacy"})
+    'pharmacy'
+    >>> get_need_from_tags({"shop": "tailor"})
+    'repair'
+    >>> get_need_from_tags({"shop": "boat"})
+    ''
     >>> get_need_from_tags({"amenity": "library", "access": "private"})
     ''
     """

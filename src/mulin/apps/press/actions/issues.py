@@ -37,8 +37,13 @@ from mulin.core.records import idempotency
 from mulin.core.records.locking import lock_row, lock_row_or_404
 from mulin.core.refusals import Changed, require
 from mulin.engines.typeset import BadSheet
-from mulin.engines.typeset.newspaper import DroppedStory, Layout, fit_to_fewest_pages, render_issue_pngs
-from mulin.engines.typeset.newspaper import render_issue_pdf as sheet_of
+from mulin.engines.typeset.newspaper import (
+    DroppedStory,
+    Layout,
+    fit_to_fewest_pages,
+    render_issue_pdf,
+    render_issue_pngs,
+)
 
 PUBLISH, JOB = "press.publish", "press.layout"
 FIRST_ISSUE_PERIOD = timedelta(days=92)  # what the first issue looks back on
@@ -261,7 +266,7 @@ def lay_out_issue(*, uuid: UUID, version: int, now: datetime) -> bool:
     laid.refused.update({key: f"同一件事已经写在《{title}》里。两篇都要，请设为必登。" for key, title in again.items()})
     renamed = _apply_permit_to_issue(issue, now)
     paper = queries.build_masthead(issue, now)
-    made = sheet_of(paper, laid.layout)
+    made = render_issue_pdf(paper, laid.layout)
     pictures = [compress_page_image(png) for png in render_issue_pngs(paper, laid.layout, ppi=PPI)]
     pages = map_pieces_to_start_pages(laid.layout)
     missing = [_("这些字没有字体，印成编号：%(signs)s") % {"signs": "，".join(made.missing)}] if made.missing else []

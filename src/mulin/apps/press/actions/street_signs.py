@@ -60,9 +60,17 @@ def plan_street_sign(
         if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return Sign.objects.get(uuid=earlier)
         row = Sign.objects.create(
-            place=place, place_path=place.path, kind=kind, name=title, needs=" ".join(dict.fromkeys(needs)),
-            arrows=dump_arrows(found), computed_at=now, network=known.version, made_by=by.ref, **spot._asdict(),
-        )  # fmt: skip
+            place=place,
+            place_path=place.path,
+            kind=kind,
+            name=title,
+            needs=" ".join(dict.fromkeys(needs)),
+            arrows=dump_arrows(found),
+            computed_at=now,
+            network=known.version,
+            made_by=by.ref,
+            **spot._asdict(),
+        )
         acts.add_entry("sign_planned", sign=str(row.uuid), name=title, kind=kind)
         idempotency.store_form_token_result(key, str(row.uuid))
     return row

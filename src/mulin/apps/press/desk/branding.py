@@ -119,8 +119,13 @@ def edit_community_logo(request: Request, code: str) -> HttpResponse:
     sent = form.is_bound and form.is_valid()
     seen = {name: form.cleaned_data[name] for name in LOGO_FIELDS} if sent else first
     context = {
-        "place": place, "form": form, "row": row, "seen": seen, "query": urlencode(seen), "trying": sent,
-    }  # fmt: skip
+        "place": place,
+        "form": form,
+        "row": row,
+        "seen": seen,
+        "query": urlencode(seen),
+        "trying": sent,
+    }
     part = trying and request.method == "GET" and request.headers.get("HX-Request")
     return render(request, "press/face_seen.html" if part else "press/face.html", context, status=status)
 

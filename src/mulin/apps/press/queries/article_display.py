@@ -7,8 +7,7 @@ from dataclasses import dataclass
 from datetime import date, datetime
 
 from django.core.cache import cache
-from django.db.models import Count as Many
-from django.db.models import QuerySet
+from django.db.models import Count, QuerySet
 from django.utils import translation
 
 from mulin.apps.press.models import Article, Kind, Photo, Revision
@@ -94,7 +93,7 @@ def build_markup_vocabulary(here: str) -> MarkupVocabulary:
 
 def list_top_sections(rows: QuerySet[Article]) -> list[str]:
     """Return the sections that some articles belong to, the fullest first."""
-    named = dict(rows.exclude(section="").order_by().values_list("section").annotate(n=Many("pk")))
+    named = dict(rows.exclude(section="").order_by().values_list("section").annotate(n=Count("pk")))
     return sorted(named, key=lambda section: (-named[section], section))[:MAX_SECTIONS]
 
 

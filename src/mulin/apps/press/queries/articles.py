@@ -35,9 +35,9 @@ def list_published_articles(
     QuerySet[Article]
         With `thread` and `place`. Of each: `heading` (title in the visitor's language), `deck`, `byline`, `section`,
         `publish_at`, `expire_at`, `thread.number`, `uuid` (its address), and `parts`, the typed blocks of
-        `rules.blocks`: `Paragraph Heading Quote Points Picture Count Facts`. A `Picture` names a photo of
+        `rules.blocks`: `Paragraph Heading Quote Points Picture LiveFigure Facts`. A `Picture` names a photo of
         `article.photos` by its `number`; that has `file` (a `records.Attachment`), `alt`, `credit`, `focus_x`,
-        `focus_y`. A `Count` names a figure of `core.records.figures`.
+        `focus_y`. A `LiveFigure` names a figure of `core.records.figures`.
     """
     rows = gate.filter_visible(Article.objects.select_related("thread", "place"), ANONYMOUS, "list")
     rows = rows.filter(Q(expire_at=None) | Q(expire_at__gt=now))

@@ -6,8 +6,7 @@ import json
 from datetime import date, timedelta
 from typing import Any
 
-from django.db.models import Count as Many
-from django.db.models import QuerySet
+from django.db.models import Count, QuerySet
 from django.utils import translation
 from django.utils.translation import gettext as _
 
@@ -30,7 +29,7 @@ HEADER_LABELS = {"title": "标题", "deck": "副题", "byline": "谁写的", "se
 def count_articles_by_state(viewer: Viewer) -> dict[State, int]:
     """Count the viewer's articles in each active state."""
     rows = gate.filter_visible(Article.objects.order_by(), viewer, "desk")
-    found = dict(rows.values_list("state").annotate(n=Many("pk")))
+    found = dict(rows.values_list("state").annotate(n=Count("pk")))
     return {state: found.get(state, 0) for state in ACTIVE_STATES}
 
 

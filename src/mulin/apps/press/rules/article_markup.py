@@ -28,7 +28,7 @@ from mulin.core.refusals import Refusal
 MARKED = re.compile(r"【\s*([^【】]{1,12}?)\s*】\s*(.*)")
 POINT = re.compile(r"(?:[·•●]|[-*]\s)\s*(.+)")
 PHOTO = re.compile(r"照片\s*(\d{1,3})")
-DAY = re.compile(r"\d{4}\s*[-年./]\s*\d{1,2}\s*[-月./]\s*\d{1,2}日?")  # finds one; `typed` reads it
+DAY = re.compile(r"\d{4}\s*[-年./]\s*\d{1,2}\s*[-月./]\s*\d{1,2}日?")  # only finds a date; `core.parsing` reads it
 HEADING, QUOTE, FIGURE, SAID_BY = "小标题", "引语", "数字", "——"
 FIRST_YEAR, LAST_YEAR = 2000, 2100
 MAX_FACT_LENGTH = 80  # characters behind a mark of one's own; what is longer is a paragraph that begins so

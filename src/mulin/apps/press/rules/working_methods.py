@@ -100,8 +100,12 @@ _TRANSITIONS = {
 def compute_next_method_state(state: str, verb: str) -> str:
     """Return a working method's state after an event, refusing a transition that is not allowed.
 
-    >>> compute_next_method_state("", "method_written"), compute_next_method_state("draft", "method_shown"), compute_next_method_state("shown", "method_withdrawn")
-    ('draft', 'shown', 'withdrawn')
+    >>> compute_next_method_state("", "method_written")
+    'draft'
+    >>> compute_next_method_state("draft", "method_shown")
+    'shown'
+    >>> compute_next_method_state("shown", "method_withdrawn")
+    'withdrawn'
     """
     require(state in _TRANSITIONS[verb], gettext_lazy("这张工作法现在不能这样做，请刷新看看。"))
     return _TRANSITIONS[verb][state]

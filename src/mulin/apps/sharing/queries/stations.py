@@ -13,7 +13,7 @@ from mulin.apps.sharing.rules.lending_terms import LendingTerms, select_lending_
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.queries import list_groups_managed_by
 from mulin.core.places.models import Facility
-from mulin.core.places.opening_hours_parser import parse_opening_hours as hours_of
+from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict
 from mulin.core.places.walking_network import build_in_force_filter
 from mulin.core.records.calendar import get_cached_calendar
@@ -50,7 +50,10 @@ def get_managed_station_or_404(viewer: Viewer, uuid: UUID, now: datetime) -> Sta
 
 
 def is_station_keeper(viewer: Viewer, station: Station, now: datetime) -> bool:
-    """Return whether the viewer keeps a station; one loaded by `list_managed_stations` for the viewer needs no query."""
+    """Return whether the viewer is a keeper of a lending station.
+
+    A station that `list_managed_stations` loaded for this viewer needs no query.
+    """
     if viewer.ref in (SYSTEM.ref, getattr(station, "kept_by", None)) or viewer.can(LEND_PERMISSION, station.place_path):
         return True
     return list_groups_managed_by(viewer, to_local_date(now)).filter(pk=station.group_id).exists()
@@ -74,7 +77,7 @@ def list_eligible_facilities(viewer: Viewer, today: date) -> QuerySet[Facility]:
 
 def is_station_open(station: Station, now: datetime) -> bool | None:
     """Return whether a station is open at a moment, or None if its hours are unknown."""
-    hours, local = hours_of(station.facility.hours), now.astimezone(ZONE)
+    hours, local = parse_opening_hours(station.facility.hours), now.astimezone(ZONE)
     holiday = local.weekday() < SATURDAY and not get_cached_calendar().is_working_day(local.date())
     return hours.is_open_at(local, holiday=holiday) if hours else None
 

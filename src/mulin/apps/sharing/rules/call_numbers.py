@@ -52,8 +52,14 @@ def _map_class_names_to_letters(_language: str) -> dict[str, str]:
 def parse_call_number(text: str) -> str:
     """Normalise a typed call number; the name of a main class stands for its letter.
 
-    >>> parse_call_number("ｉ247.5 ／ 12"), parse_call_number("TP311 8"), parse_call_number("医药"), parse_call_number("I 文学")
-    ('I247.5/12', 'TP311/8', 'R', 'I')
+    >>> parse_call_number("ｉ247.5 ／ 12")
+    'I247.5/12'
+    >>> parse_call_number("TP311 8")
+    'TP311/8'
+    >>> parse_call_number("医药")
+    'R'
+    >>> parse_call_number("I 文学")
+    'I'
     """
     written = normalize_input(text).upper()
     if not written:

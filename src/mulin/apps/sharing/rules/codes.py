@@ -93,8 +93,16 @@ def normalize_book_title(text: str) -> str:
 def parse_publication_year(text: str) -> int | None:
     """Parse a book's year of publication, also from a month or date; return None if the text is empty.
 
-    >>> parse_publication_year("2019.3"), parse_publication_year("二〇〇五年六月"), parse_publication_year("201903"), parse_publication_year("[1998]"), parse_publication_year("")
-    (2019, 2005, 2019, 1998, None)
+    >>> parse_publication_year("2019.3")
+    2019
+    >>> parse_publication_year("二〇〇五年六月")
+    2005
+    >>> parse_publication_year("201903")
+    2019
+    >>> parse_publication_year("[1998]")
+    1998
+    >>> parse_publication_year("") is None
+    True
     """
     written = convert_chinese_numerals(normalize_input(text))
     found = re.fullmatch(r"[\[(c]?(1[89]\d\d|20\d\d)(?:\d\d|\d{4}|\D.*)?", written, re.ASCII)

@@ -110,7 +110,7 @@ def get_or_open_account_atomically(person: Person, *, by: Viewer, now: datetime)
 
 
 def freeze_or_thaw_account(*, row: Holder, kind: str, by: Viewer, now: datetime) -> None:
-    """Freeze a time-bank account during an inquiry, or thaw it; `closing.close` closes it."""
+    """Freeze a time-bank account during an inquiry, or thaw it; `close_card` closes it."""
     gate.require_permission(by, KEEPER_PERMISSION, row)
     if kind == "thaw":
         require_still_resident(row.person)

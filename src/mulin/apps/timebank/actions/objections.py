@@ -47,7 +47,7 @@ def object_to_help(*, row: Help, objection: str, by: Viewer, now: datetime, word
 def answer_help_objection(*, row: Help, counts: bool, why: str, by: Viewer, now: datetime) -> Help:
     """Decide whether a disputed help counts, and tell both sides why.
 
-    Wrong times or people are put right by `correcting`. Disputed help is never paid from the recipient's
+    Wrong times or people are put right in `corrections`. Disputed help is never paid from the recipient's
     card: if it counts, it is approved as new hours. If it does not count and had been requested, the
     community looks for another helper.
     """

@@ -8,8 +8,7 @@ from datetime import date
 from functools import reduce
 from operator import add
 
-from django.db.models import Count, Exists, OuterRef, Q, QuerySet
-from django.db.models import Sum as Total
+from django.db.models import Count, Exists, OuterRef, Q, QuerySet, Sum
 
 from mulin.apps.timebank import ledger_store
 from mulin.apps.timebank.models import Account, Holder, Posting
@@ -67,7 +66,7 @@ def compute_year_totals(number: int) -> tuple[HoursTotal | None, list[tuple[str,
     rows = select_credited_postings(date(number, 1, 1), date(number, 12, 31)).order_by().values_list("dst")
     homes = dict(Holder.objects.values_list("account", "place_path"))
     found: dict[str, HoursTotal] = defaultdict(HoursTotal)
-    for account, times, minutes in rows.annotate(times=Count("number"), all=Total("minutes")):
+    for account, times, minutes in rows.annotate(times=Count("number"), all=Sum("minutes")):
         found[get_community_path(homes[account]) if account in homes else ""] += HoursTotal(times, minutes, 1)
     safe = filter_publishable_totals(found)
     return reduce(add, found.values(), HoursTotal()).shown, [
@@ -78,7 +77,8 @@ def compute_year_totals(number: int) -> tuple[HoursTotal | None, list[tuple[str,
 def filter_publishable_totals(found: dict[str, HoursTotal]) -> dict[str, HoursTotal]:
     """Return the totals that are safe to publish: subtracted from the overall total they leave 0 or 10+ helpers.
 
-    >>> sorted(filter_publishable_totals({"a": HoursTotal(9, 9, 12), "b": HoursTotal(9, 9, 30), "c": HoursTotal(1, 1, 3)}))
+    >>> totals = {"a": HoursTotal(9, 9, 12), "b": HoursTotal(9, 9, 30), "c": HoursTotal(1, 1, 3)}
+    >>> sorted(filter_publishable_totals(totals))
     ['b']
     """
     safe = {path: some for path, some in found.items() if some.shown}
@@ -92,7 +92,7 @@ def filter_publishable_totals(found: dict[str, HoursTotal]) -> dict[str, HoursTo
 
 def get_pool_balance() -> int:
     """Return the minutes now in the public pool."""
-    return Account.objects.filter(kind="pool").aggregate(all=Total("posted"))["all"] or 0
+    return Account.objects.filter(kind="pool").aggregate(all=Sum("posted"))["all"] or 0
 
 
 @dataclass(frozen=True)
@@ -118,7 +118,7 @@ def compute_pool_year(number: int) -> PoolYear:
         for kind, minutes, people in rows.exclude(reversed_)
         .order_by()
         .values_list("kind")
-        .annotate(all=Total("minutes"), people=Count("dst", distinct=True))
+        .annotate(all=Sum("minutes"), people=Count("dst", distinct=True))
     }
     none = (0, 0)
     granted, helped = found.get("grant", none)
@@ -137,7 +137,7 @@ def compute_team_totals(number: int, groups: QuerySet[Group] | list[Group]) -> l
     rows = select_credited_postings(first, last).order_by().values_list("helper")
     merged = Person.records.exclude(merged_into=None).values_list("uuid", "merged_into__uuid")
     kept = {str(other): str(one) for other, one in merged}  # the ledger keeps both
-    for helper, times, minutes in rows.annotate(times=Count("number"), all=Total("minutes")):
+    for helper, times, minutes in rows.annotate(times=Count("number"), all=Sum("minutes")):
         whose = kept.get(helper or "", helper or "")
         so_far = hers.get(whose, HoursTotal(helpers=1))
         hers[whose] = so_far + HoursTotal(times, minutes)
