@@ -1,4 +1,7 @@
-"""The search page: `views` shows it, `sources` lists what can be found, `query` reads all sources at once."""
+"""The site-wide search page.
+
+`views` shows it, `sources` declares the searchable kinds of row, `querysets` filters each, and `query` runs them.
+"""
 
 from mulin.portal.search.views import FEW, ROWS, show_search_results
 

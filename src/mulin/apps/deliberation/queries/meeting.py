@@ -7,17 +7,16 @@ through the gate. Residents are counted, never named.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass
-from datetime import date, datetime
+from datetime import datetime
 from functools import cached_property
 
-from django.db.models import Count, OuterRef, Q, Subquery, Value
-from django.db.models.functions import Coalesce
+from django.db.models import Q
 from django.utils.translation import gettext as _
-from django.utils.translation import ngettext
 
-from mulin.apps.deliberation.models import Appraisal, Duty, Opinion, Resolution, ResolvedMatter, Side, Speech
+from mulin.apps.deliberation.models import Duty, Opinion, Resolution, Side, Speech
+from mulin.apps.deliberation.queries.duties import DutyProgress, list_duties_with_appraisals, list_duty_progress
 from mulin.apps.deliberation.queries.option_ballots import OptionBallotSummary, find_option_ballots
 from mulin.apps.deliberation.queries.related_meetings import list_linked_meetings
 from mulin.apps.deliberation.rules import room, state, vote_counts
@@ -66,17 +65,6 @@ class AnsweredOpinion:
     answer: str
     label: str
     reason: str
-
-
-@dataclass(frozen=True)
-class DutyProgress:
-    """A duty with its progress and the counts of its appraisals."""
-
-    duty: Duty
-    standing: str  # waiting, now, late, done, again
-    label: str
-    judged: int
-    solved: int
 
 
 @dataclass(frozen=True)
@@ -226,46 +214,6 @@ def _list_item_opinions(said: Room, order: int, texts: Mapping[str, str]) -> lis
         for one in sorted(said.opinions.values(), key=lambda one: one.at)
         if one.item == order
     ]
-
-
-def list_duty_progress(duties: Iterable[Duty], today: date) -> list[DutyProgress]:
-    """Return the progress of each duty; `duties` must come from `list_duties_with_appraisals`."""
-    return [_compute_duty_progress(duty, today) for duty in duties]
-
-
-def _compute_duty_progress(duty: Duty, today: date) -> DutyProgress:
-    stands = duty.resolution.state
-    matter, judged, solved = (getattr(duty, name) for name in ("matter_state", "judged", "solved"))
-    if stands == Resolution.State.REVOKED:
-        standing, label = "closed", _("决议撤销了")
-    elif matter == "reopened":
-        standing, label = "again", _("没有解决，重新办")
-    elif duty.done_at:
-        late = (to_local_date(duty.done_at) - duty.due_on).days
-        standing, label = "done", _("办完了")
-        if late > 0:
-            label = ngettext("办完了，晚了 %(n)s 天", "办完了，晚了 %(n)s 天", late) % {"n": late}
-    elif matter == "explained":
-        standing, label = "closed", _("办不了，已经说明原因")
-    elif stands in {Resolution.State.PASSED, Resolution.State.POSTED}:
-        standing, label = "waiting", _("公示以后开始办")
-    elif duty.due_on < today:
-        standing, label = "late", _("晚了")
-    else:
-        standing, label = "now", _("正在办")
-    return DutyProgress(duty, standing, label, judged, solved)
-
-
-def list_duties_with_appraisals(condition: Q) -> list[Duty]:
-    """Return duties annotated with their matter's state and the counts of all appraisals and "solved" ones."""
-    said = Appraisal.objects.filter(duty=OuterRef("uuid")).order_by().values("duty")
-    matter = ResolvedMatter.objects.filter(resolution=OuterRef("resolution"), number=OuterRef("number"))
-    rows = Duty.objects.filter(condition).annotate(
-        judged=Coalesce(Subquery(said.annotate(n=Count("pk")).values("n")), 0),
-        solved=Coalesce(Subquery(said.filter(solved=True).annotate(n=Count("pk")).values("n")), 0),
-        matter_state=Coalesce(Subquery(matter.values("state")[:1]), Value("")),
-    )
-    return list(rows.select_related("resolution__thread", "resolution__motion", "owner").order_by("due_on", "pk"))
 
 
 def _load_public_attachments(meeting: Meeting, held: rules.MeetingState) -> dict[str, Attachment]:

@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.entry_text import describe_deliberation_entry
 from mulin.apps.deliberation.models import Duty, Resolution, ResolutionObjection, ResolvedMatter
-from mulin.apps.deliberation.queries.meeting import DutyProgress, list_duties_with_appraisals, list_duty_progress
+from mulin.apps.deliberation.queries.duties import DutyProgress, list_duties_with_appraisals, list_duty_progress
 from mulin.apps.deliberation.rules import resolution as rules
 from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names

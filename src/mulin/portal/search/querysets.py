@@ -1,0 +1,154 @@
+"""The querysets behind the search sources: the rows of each model that match the typed words."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+from typing import Any
+
+from django.db.models import BooleanField, ExpressionWrapper, Q, QuerySet, Value
+from django.utils import timezone
+
+from mulin.apps.care.models import Contact
+from mulin.apps.diary.models import DiaryEntry
+from mulin.apps.diary.search import DIARY, get_author_search_tags
+from mulin.apps.nearby.models import Errand
+from mulin.apps.voice.models import Matter
+from mulin.apps.voice.rules.matter import Phase
+from mulin.apps.voice.search import MATTER
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.groups.models import Group, GroupKind
+from mulin.core.parsing import normalize_input
+from mulin.core.people import phone as phones
+from mulin.core.places.models import Facility, Need
+from mulin.core.places.walking_network import build_in_force_filter
+from mulin.core.records import search as index
+from mulin.core.records.days import to_local_date
+from mulin.core.records.models import Thread
+from mulin.engines.text.query_parsing import broaden_search_question
+from mulin.portal.public_pages import PAGES
+
+NUMBER = "thread__number"
+NUMBERS = (NUMBER, "number")  # columns in which no Chinese word need be looked for
+_LATIN = re.compile("[0-9A-Za-z]")
+MOST_UNITS = 3  # words that fit more units name a kind of unit, not a firm
+KINDS_WITH_OWN_SOURCE = (
+    "voice",
+    "matter",
+    "survey",
+    "meeting",
+    "activity",
+    "contract",
+    "article",
+    "association",
+    "lesson",
+)
+
+
+def _match_words_or_phone(words: str, *columns: str, phone: str = "") -> Q:
+    """Return a filter matching rows that have every word in some column, or the query as their telephone."""
+    found = index.build_column_search_filter(
+        words, [one for one in columns if one not in NUMBERS or _LATIN.search(normalize_input(words))] or columns
+    )
+    digits = phone and phones.parse_phone_search(words)
+    return found | Q(bare__contains=digits) if digits else found
+
+
+def make_column_search(
+    rows: Callable[[], QuerySet[Any]], *columns: str, phone: str = "", purpose: str = "search"
+) -> Callable[[Viewer, str], QuerySet[Any]]:
+    """Return a search function that looks for the typed words in the given columns of `rows`."""
+
+    def search_columns(viewer: Viewer, words: str) -> QuerySet[Any]:
+        known = (
+            rows().alias(bare=phones.build_phone_digits_expression(phone))
+            if phone and phones.parse_phone_search(words)
+            else rows()
+        )
+        return gate.filter_visible(
+            known.filter(_match_words_or_phone(words, *columns, *filter(None, [phone]), phone=phone)), viewer, purpose
+        )
+
+    return search_columns
+
+
+def build_valid_today_filter() -> Q:
+    return build_in_force_filter(to_local_date(timezone.now()))
+
+
+def search_facilities(viewer: Viewer, words: str) -> QuerySet[Facility]:
+    """Search facilities by name, telephone or the need they serve, such as a pharmacy."""
+    needs = Need.objects.filter(build_valid_today_filter(), _match_words_or_phone(words, "name", "name_en")).values(
+        "code"
+    )
+    rows = Facility.objects.filter(build_valid_today_filter()).alias(bare=phones.build_phone_digits_expression("phone"))
+    named = _match_words_or_phone(words, "name", "name_en", "phone", phone="phone")
+    return gate.filter_visible(rows.filter(named | Q(need__in=needs)), viewer, "search")
+
+
+def search_errands(viewer: Viewer, words: str) -> QuerySet[Errand]:
+    there = gate.filter_visible(Facility.objects.filter(build_valid_today_filter()), viewer, "search")
+    return Errand.objects.filter(
+        _match_words_or_phone(words, "name", "name_en", "papers", "papers_en"), facility__in=there
+    )
+
+
+def search_contacts(viewer: Viewer, words: str) -> QuerySet[Contact]:
+    """Search public contacts by name, telephone or role, such as grid worker."""
+    roles = [code for code, name in Contact.Role.choices if str(name).lower() == words.lower()]
+    rows = Contact.objects.filter(ends_on=None).alias(bare=phones.build_phone_digits_expression("phone"))
+    return gate.filter_visible(
+        rows.filter(_match_words_or_phone(words, "name", "phone", phone="phone") | Q(role__in=roles)), viewer, "search"
+    )
+
+
+def search_diary(viewer: Viewer, words: str) -> QuerySet[DiaryEntry]:
+    rows = gate.filter_visible(DiaryEntry.objects.all(), viewer, "search")
+    return index.filter_by_search(rows, DIARY, words, marks=get_author_search_tags(viewer.ref))
+
+
+def search_matters(viewer: Viewer, words: str) -> QuerySet[Matter]:
+    return gate.filter_visible(
+        index.filter_by_search(Matter.objects.exclude(phase=Phase.MERGED), MATTER, words), viewer, "search"
+    )
+
+
+def search_matters_elsewhere(viewer: Viewer, words: str) -> QuerySet[Matter]:
+    """Search the public matters outside a staff member's own communities."""
+    own = viewer.build_scope_filter("voice.read")
+    return search_matters(viewer, words).exclude(own) if own else Matter.objects.none()
+
+
+def search_units(viewer: Viewer, words: str) -> QuerySet[Group]:
+    """Search units by telephone or name, also in shortened form (桂花物业) or with a legal form added."""
+    rows = (
+        Group.objects.filter(ended_on=None)
+        .exclude(kind=GroupKind.ASSOCIATION)
+        .alias(bare=phones.build_phone_digits_expression("phone"))
+    )
+    named = _match_words_or_phone(words, "name", "name_en", "phone", phone="phone") | _match_words_or_phone(
+        broaden_search_question(words), "name"
+    )
+    return gate.filter_visible(rows.filter(named), viewer, "search")
+
+
+def search_public_units(viewer: Viewer, words: str) -> QuerySet[Group]:
+    return search_units(viewer, words).filter(Q(answers=True) | ~Q(phone=""))
+
+
+def search_matters_by_unit(viewer: Viewer, words: str) -> QuerySet[Matter]:
+    units = list(search_public_units(viewer, words).values_list("pk", flat=True)[: MOST_UNITS + 1])
+    rows = Matter.objects.exclude(phase=Phase.MERGED).filter(holder__in=units if len(units) <= MOST_UNITS else [])
+    own = ExpressionWrapper(viewer.build_scope_filter("voice.read") or Value(value=True), output_field=BooleanField())
+    return gate.filter_visible(rows, viewer, "search").annotate(own=own)
+
+
+def list_other_public_threads() -> QuerySet[Thread]:
+    """Return the public threads of kinds that have no search source of their own.
+
+    They are few, and the subquery uses the index on kind; asked for the newest, SQLite would scan all threads.
+    """
+    return Thread.objects.filter(
+        pk__in=Thread.objects.filter(kind__in=PAGES.keys() - KINDS_WITH_OWN_SOURCE), public=True
+    )
