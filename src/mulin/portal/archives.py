@@ -17,8 +17,7 @@ from django.utils.translation import gettext_lazy, ngettext, pgettext
 
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.exports.disclosure import NOBODY
-from mulin.core.records import archive_disposal as appraisals
-from mulin.core.records import retention, retention_laws
+from mulin.core.records import archive_disposal, retention, retention_laws
 from mulin.core.records.days import to_local_date
 from mulin.core.records.desk import build_retention_columns
 from mulin.core.records.models import Appraisal
@@ -46,7 +45,7 @@ class DisposalReasonForm(forms.Form):
 
     reason = forms.CharField(
         label=gettext_lazy("鉴定意见"),
-        max_length=appraisals.LONGEST_REASON,
+        max_length=archive_disposal.LONGEST_REASON,
         widget=forms.Textarea(attrs={"rows": 3}),
         help_text=gettext_lazy("写明看过哪些、为什么不用再留"),
     )
@@ -75,7 +74,7 @@ def _get_archive_class_title(row: Appraisal) -> str:
     return str(kept.title) if kept else row.kind
 
 
-@declare_page_access(verb=appraisals.VERB)
+@declare_page_access(verb=archive_disposal.VERB)
 def list_archive_classes(request: Request) -> HttpResponse:
     """List the classes of archives with their retention periods, or the disposal lists."""
     rows = [
@@ -103,7 +102,7 @@ def list_archive_classes(request: Request) -> HttpResponse:
     return serve_list(request, listing, "workbench/list_with_provisions.html", {"provisions": retention_laws.ARCHIVES})
 
 
-@declare_page_access(verb=appraisals.VERB, post=True)
+@declare_page_access(verb=archive_disposal.VERB, post=True)
 def show_archive_class(request: Request, name: str) -> HttpResponse:
     """Show the expired records of one archive class, and propose their disposal for a colleague's approval."""
     kept, now = retention.find_retention_category(name), timezone.now()
@@ -113,7 +112,9 @@ def show_archive_class(request: Request, name: str) -> HttpResponse:
     count = retention.count_expired_rows(due)
 
     def propose_disposal(form: DisposalReasonForm) -> str:
-        row = appraisals.create_disposal_list(kept=kept, reason=form.cleaned_data["reason"], by=request.viewer, now=now)
+        row = archive_disposal.create_disposal_list(
+            kept=kept, reason=form.cleaned_data["reason"], by=request.viewer, now=now
+        )
         return reverse("archives-list", args=[row.uuid])
 
     record = Record(
@@ -127,11 +128,13 @@ def show_archive_class(request: Request, name: str) -> HttpResponse:
             "kept": kept,
             "period": retention.RetentionPeriod(kept, retention.find_retention_rule(name, on=to_local_date(now))),
             "count": count,
-            "first": sorted({appraisals.get_archive_label(row) for row in due[:FIRST]}),
+            "first": sorted({archive_disposal.get_archive_label(row) for row in due[:FIRST]}),
         },
     )
     rest = (
-        _("一份清单最多 %(most)s 件，其余的下次再列。") % {"most": appraisals.MOST} if count > appraisals.MOST else ""
+        _("一份清单最多 %(most)s 件，其余的下次再列。") % {"most": archive_disposal.MOST}
+        if count > archive_disposal.MOST
+        else ""
     )
     action = Action(
         _("提请销毁"),
@@ -165,34 +168,34 @@ def _build_disposal_timeline(row: Appraisal) -> list[TimelineItem]:
     return items[::-1]
 
 
-@declare_page_access(verb=appraisals.VERB, post=True)
+@declare_page_access(verb=archive_disposal.VERB, post=True)
 def show_disposal_list(request: Request, uuid: UUID) -> HttpResponse:
     """Show one archive disposal list; anybody but its author may approve or reject it."""
     row, by, now = get_object_or_404(Appraisal, uuid=uuid), request.viewer, timezone.now()
-    listed, own = appraisals.list_disposal_labels(row), row.asked_by == by.ref
+    listed, own = archive_disposal.list_disposal_labels(row), row.asked_by == by.ref
     hers_to_decide = row.agreed is None and not own
     actions = {
         "agree": Action(
             _("批准销毁"),
-            lambda _form: appraisals.decide_disposal_list(row=row, agreed=True, by=by, now=now),
+            lambda _form: archive_disposal.decide_disposal_list(row=row, agreed=True, by=by, now=now),
             offered=hers_to_decide,
             note=_("批准以后，清单上的今夜销毁，找不回来。"),
             success=_("批准了，今夜销毁。"),
         ),
         "refuse": Action(
             _("退回，都留着"),
-            lambda _form: appraisals.decide_disposal_list(row=row, agreed=False, by=by, now=now),
+            lambda _form: archive_disposal.decide_disposal_list(row=row, agreed=False, by=by, now=now),
             offered=hers_to_decide,
             note=_("清单上的档案全部保留，以后可以重新提请。"),
             success=_("退回了，一样也不销毁。"),
         ),
         "spare": Action(
             _("从清单上拿掉"),
-            lambda form: appraisals.remove_from_disposal_list(
+            lambda form: archive_disposal.remove_from_disposal_list(
                 row=row, names=form.cleaned_data["names"], by=by, now=now
             ),
             partial(KeepArchivesForm, listed=listed),
-            offered=appraisals.can_edit_disposal_list(row),
+            offered=archive_disposal.can_edit_disposal_list(row),
         ),
     }
     record = Record(

@@ -22,7 +22,7 @@ from django.utils import timezone
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
-from mulin.apps.culture.queries import calendar as occasions
+from mulin.apps.culture.queries import calendar as culture_calendar
 from mulin.apps.deliberation.queries import calendar as meetings
 from mulin.apps.election.models import Election
 from mulin.apps.election.queries import public as elections
@@ -86,7 +86,7 @@ def _election_to_event(row: Election) -> CalendarEvent:
     return CalendarEvent(to_local_date(row.starts_at), str(row), _("选举"), row.starts_at, row.room, url, off)
 
 
-def _activity_to_event(row: occasions.CalendarOccasion) -> CalendarEvent:
+def _activity_to_event(row: culture_calendar.CalendarOccasion) -> CalendarEvent:
     kind, url = str(row.kind.title), reverse("culture:activity", args=[row.number])
     if row.times > 1:
         kind = _("%(kind)s，这个月 %(n)s 次") % {"kind": kind, "n": row.times}
@@ -130,7 +130,9 @@ def _list_non_activity_events(viewer: Viewer, first: date, last: date, within: s
 def _list_activity_events(first: date, last: date, within: str, now: datetime) -> list[CalendarEvent]:
     return [
         _activity_to_event(row)
-        for row in occasions.list_occasions_between(start_of_day(first), start_of_day(last), now=now, within=within)
+        for row in culture_calendar.list_occasions_between(
+            start_of_day(first), start_of_day(last), now=now, within=within
+        )
     ]
 
 
@@ -162,7 +164,8 @@ def list_upcoming_events(now: datetime, *, within: str = "", above: bool = False
     closing = get_cached_rows(f"closing.{within}{today}", lambda: list(running[:FEW]))
     found += [_survey_to_event(row) for row in closing]
     on = get_cached_rows(
-        f"on.{within}{today}", lambda: occasions.list_next_occasions(now, start_of_day(until), within=within, most=FEW)
+        f"on.{within}{today}",
+        lambda: culture_calendar.list_next_occasions(now, start_of_day(until), within=within, most=FEW),
     )
     # meetings have the first claim on the list, but there is always room for one activity
     found = sorted(found, key=_get_event_sort_key)[:FEW]
@@ -244,7 +247,7 @@ def serve_calendar_feed(request: Request) -> HttpResponse:
         *meetings.list_feed_events(since, within=within),
         *map(_build_survey_event, _list_surveys_closing_between(ANONYMOUS, to_local_date(since), date.max, within)),
         *map(_build_election_event, elections.list_elections_between(since, start_of_day(LAST), within)),
-        *occasions.list_feed_events(since, within=within),
+        *culture_calendar.list_feed_events(since, within=within),
     ]
     switches = get_feature_switches()
     events = [event for event in events if switches.is_url_enabled(event.path, ANONYMOUS, within)]

@@ -8,7 +8,7 @@ from functools import lru_cache
 from typing import Any
 
 from django.conf import settings
-from django.core.cache import cache as shared
+from django.core.cache import cache as shared_cache
 from django.http import HttpRequest
 from django.template.loader import render_to_string
 from django.utils import timezone
@@ -101,7 +101,7 @@ FOOTER = (
 
 def get_site_contact() -> SiteContact:
     """Return the sub-district's name and telephone, cached for a minute."""
-    known: SiteContact | None = shared.get(DUTY_KEY)
+    known: SiteContact | None = shared_cache.get(DUTY_KEY)
     if known is not None:
         return known
     rows = Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES)).order_by("pk")
@@ -111,14 +111,14 @@ def get_site_contact() -> SiteContact:
         return SiteContact()
     own = tuple((one.code, one.phone) for one in places if one.phone and one.kind != Kind.STREET)
     found = SiteContact(street.name, street.name_en, choose_duty_phone(street), own)
-    shared.set(DUTY_KEY, found, DUTY_SECONDS)
-    shared.set(LAST_DUTY_KEY, found, None)
+    shared_cache.set(DUTY_KEY, found, DUTY_SECONDS)
+    shared_cache.set(LAST_DUTY_KEY, found, None)
     return found
 
 
 def get_last_known_site_contact() -> SiteContact:
     """Return the last cached name and telephone of the sub-district, without using the database."""
-    known: SiteContact | None = shared.get(LAST_DUTY_KEY)
+    known: SiteContact | None = shared_cache.get(LAST_DUTY_KEY)
     return known or SiteContact()
 
 
@@ -142,11 +142,11 @@ def _render_nav_bar(template: str, found: tuple[NavLink | MenuSection, ...], pho
 def _get_workplace_name(viewer: Viewer) -> str:
     """Return the name of a worker's place: that of the first grant with a place, else the sub-district."""
     path = next((grant.path for grant in viewer.grants if grant.path), "")
-    known: SiteContact | None = shared.get(f"{DUTY_KEY}.{path}")
+    known: SiteContact | None = shared_cache.get(f"{DUTY_KEY}.{path}")
     if known is None:
         place = Place.objects.filter(path=path).only("name", "name_en").first() if path else None
         known = SiteContact(place.name, place.name_en) if place else get_site_contact()
-        shared.set(f"{DUTY_KEY}.{path}", known, DUTY_SECONDS)
+        shared_cache.set(f"{DUTY_KEY}.{path}", known, DUTY_SECONDS)
     return known.title()
 
 

@@ -22,7 +22,7 @@ from mulin.apps.culture.queries import attendance
 from mulin.apps.sharing.models import Loan
 from mulin.apps.timebank.models import Help, Service
 from mulin.apps.timebank.paper import build_letterhead, format_local_date, format_print_date
-from mulin.apps.timebank.queries.helps import parse_year as read_year
+from mulin.apps.timebank.queries.helps import parse_year
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core import gate
 from mulin.core.exports.disclosure import Disclosure
@@ -90,7 +90,9 @@ def _list_visit_counts(found: dict[str, Any]) -> list[tuple[str, str]]:
 
 def _render_yearly_summary_pdf(request: Request, person: Person, now: datetime) -> HttpResponse:
     """Render a person's yearly summary as a large-print PDF."""
-    found = build_yearly_summary(person, to_local_date(now), read_year(request.GET.get("year", ""), to_local_date(now)))
+    found = build_yearly_summary(
+        person, to_local_date(now), parse_year(request.GET.get("year", ""), to_local_date(now))
+    )
     helper, homes = found["helper"], found["homes"]
     parts: list[tuple[str, list[tuple[str, str]]]] = [
         (
@@ -137,7 +139,7 @@ def _render_yearly_summary_pdf(request: Request, person: Person, now: datetime) 
 def show_my_yearly_summary(request: Request) -> HttpResponse:
     """Show the signed-in resident's own duties, learning and service in a year."""
     person, today = get_signed_in_resident(request.viewer), to_local_date(timezone.now())
-    found = build_yearly_summary(person, today, read_year(request.GET.get("year", ""), today))
+    found = build_yearly_summary(person, today, parse_year(request.GET.get("year", ""), today))
     first = min(to_local_date(person.added_at).year, today.year - 1, found["year"])
     context = {"years": range(today.year, first - 1, -1), "visits": _list_visit_counts(found)}
     return render(request, "portal/my_year.html", found | context)

@@ -45,8 +45,9 @@ def cache_public_page(view: View) -> View:
         if request.GET or request.COOKIES.keys() - ANONYMOUS_COOKIES:
             return view(request, *args, **kwargs)
         state, address = get_register_head(), request.build_absolute_uri(request.path)
+        language, size = get_visitor_language(request), get_text_size(request)
         # The key holds the register's head, so any new entry makes every cached page obsolete.
-        key = f"mulin.page.{state}.{get_feature_switches().seq}.{get_visitor_language(request)}.{get_text_size(request)}.{address}"
+        key = f"mulin.page.{state}.{get_feature_switches().seq}.{language}.{size}.{address}"
         known: tuple[str, bytes] | None = cache.get(key)
         if known is None:
             with pin_register_head(state):

@@ -16,7 +16,9 @@ OUTSIDER = "matter.open but not first party or second party or family"
         actions.add_mediation_party: OUTSIDER,
         actions.change_mediator: OUTSIDER,
         actions.record_party_consent: "matter.open or first party but not second party or family",
-        actions.open_public_mediation_meeting: "matter.open and meeting.call but not first party or second party or family",
+        actions.open_public_mediation_meeting: (
+            "matter.open and meeting.call but not first party or second party or family"
+        ),
         actions.record_mediation_session: OUTSIDER,
         actions.draft_mediation_agreement: OUTSIDER,
         actions.record_agreement_signing: OUTSIDER,

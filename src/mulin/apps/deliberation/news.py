@@ -33,7 +33,7 @@ from mulin.core.records.models import Attachment
 
 MOST, COMING = 24, 8
 GISTS = 3  # of each side
-OPENS = 14  # characters in which somebody is named who says it
+OPENS = 14  # a gist names its speaker, if at all, within this many characters
 
 
 def _list_meeting_stories(span: NewsPeriod) -> Iterator[Story]:
@@ -127,7 +127,8 @@ def _list_upcoming_meeting_stories(span: NewsPeriod) -> Iterator[Story]:
     rows = Meeting.objects.filter(place_path__below=span.path, state=Meeting.State.NOTICED, starts_at__gt=span.until)
     rows = gate.filter_visible(rows, ANONYMOUS, "read").select_related("place").order_by("starts_at", "pk")
     lines = [
-        f"{format_chinese_datetime(localtime(row.starts_at, ZONE))}，{row.room or row.place.name}：{ensure_full_stop(row.title)}"
+        f"{format_chinese_datetime(localtime(row.starts_at, ZONE))}，"
+        f"{row.room or row.place.name}：{ensure_full_stop(row.title)}"
         for row in rows[:COMING]
     ]
     if lines:

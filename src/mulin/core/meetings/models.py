@@ -133,7 +133,7 @@ class Listed(models.Model):
     named = models.BooleanField(default=False)
     line_key = models.CharField(
         max_length=32, blank=True, default=""
-    )  # of the line of a pasted 接龙 that she came from
+    )  # identifies the line of a pasted 接龙 that added this person
 
 
 class Answer(models.TextChoices):

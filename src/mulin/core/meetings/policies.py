@@ -40,6 +40,6 @@ def register_policies() -> None:
     # Of those who came the public page shows numbers, and those invited by office.
     gate.register(Attendance, gate.PermissionPolicy("meeting.call", "meeting__place_path"))
     gate.register(Listed, ListedPolicy())
-    # An objection is read with the minutes, without her name.
+    # An objection is read with the minutes, without the objector's name.
     gate.register(Objection, gate.PublicPolicy("meeting.call", "meeting__place_path"))
     gate.register(Invitation, InvitationPolicy())

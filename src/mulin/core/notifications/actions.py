@@ -93,7 +93,7 @@ def _choose_channel_and_pace(
 ) -> tuple[str, str]:
     """Choose an addressee's channel and frequency; an `awaited` message never gets the channel `none`."""
     if draft.person is None:
-        sought = awaited or draft.number.startswith(BY_NAME)  # she has no slip on which she could read it
+        sought = awaited or draft.number.startswith(BY_NAME)  # a bare name has no receipt to look it up
         return (Channel.CALL if draft.phone else Channel.VISIT if sought else Channel.NONE), Pace.ONCE
     phone, way, pace, refused = known[draft.person.pk]
     # A worker calls instead if the gateway is not configured, or if an awaited message has no channel.

@@ -51,7 +51,7 @@ def compute_response_deadline(
     if allowance.hourly:
         # The time of day of the notification, rounded up to a full hour.
         hour = -((start_of_day(told_on) - told_at) // HOUR) * HOUR
-        # What a worker reads out from her list must still be true when she ticks it off.
+        # The deadline that a worker reads out from the call list must still hold when the call is ticked off.
         end = start_of_day(day) + (max(hour, OFFICE_CLOSES) if rung else hour)
     return min(end, latest) if latest else end
 

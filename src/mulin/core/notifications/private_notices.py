@@ -46,7 +46,7 @@ def queue_personal_notes(
             messages.append((draft, row))
             own += [row.uuid] if acts else []
     actions.save_routed_notifications(messages, now)
-    if own:  # she sees the result of her own act, and its app waits to learn that
+    if own:  # the actor sees the result on the page, and the app waits for the delivery
         delivery_records.mark_pending_as_delivered(
             Notification.objects.filter(uuid__in=own), outcome=Outcome.READ, by_ref=by.ref, now=now
         )

@@ -18,7 +18,7 @@ from mulin.core.notifications.policies import build_worker_scope_filter
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind
 
-# Somebody without a telephone who is registered only with her community, or not at all.
+# Somebody without a telephone who is registered only at community level, or not at all.
 HAS_NO_ADDRESS = Q(way=Channel.VISIT) & (
     Q(person=None) | Q(person__place__kind__in=[Kind.STREET, Kind.COMMUNITY, Kind.VILLAGE])
 )
@@ -43,7 +43,7 @@ class RecipientRow:
 
     @property
     def said(self) -> str:
-        """Return the short ids of the row's messages, for `actions.told`."""
+        """Return the short ids of the row's messages, for `actions.record_contact_attempt`."""
         return encode_shown_message_ids(self.texts)
 
     @property
@@ -78,8 +78,9 @@ def list_waiting_recipients(viewer: Viewer, way: str = "") -> QuerySet[Notificat
 def build_recipient_rows(
     rows: list[dict[str, Any]], viewer: Viewer | None = None, now: datetime | None = None
 ) -> list[RecipientRow]:
-    """Build the display rows for one page of `list_waiting_recipients`, in two more queries plus the apps' contact lookups.
+    """Build the display rows for one page of `list_waiting_recipients`.
 
+    This takes two more queries, plus the apps' contact lookups.
     With `now`, the messages are worded as of that moment and stale ones are left out.
     """
     numbers = [row["first"] for row in rows]

@@ -143,7 +143,8 @@ def download_matters_csv(request: Request) -> HttpResponse:
     refused = check_api_rate_limit(request, now)
     if refused is not None:
         return refused
-    etag = f'W/"{get_register_head()[:32]}-{to_local_date(now)}-{get_language()}"'  # the day: a place can be renamed without an entry
+    # The tag holds the day, because a place can be renamed without a register entry.
+    etag = f'W/"{get_register_head()[:32]}-{to_local_date(now)}-{get_language()}"'
     if unchanged := get_conditional_response(request, etag=etag):
         unchanged["ETag"] = etag
         return add_cors_headers(unchanged)

@@ -8,8 +8,13 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.voice.queries.rates import RateScope, compute_rates, compute_rates_by_group, get_minimum_sample_on
-from mulin.apps.voice.queries.rates import RateSet as Rates
+from mulin.apps.voice.queries.rates import (
+    RateScope,
+    RateSet,
+    compute_rates,
+    compute_rates_by_group,
+    get_minimum_sample_on,
+)
 from mulin.apps.voice.rules.rates import Rate, list_months_back
 from mulin.core.records.days import to_local_date
 from mulin.portal.api import schemas
@@ -28,7 +33,7 @@ def _serialize_rate(rate: Rate) -> dict[str, Any]:
     return {"n": rate.n, "silent": rate.silent, "share": share}
 
 
-def _serialize_rates(found: Rates) -> dict[str, Any]:
+def _serialize_rates(found: RateSet) -> dict[str, Any]:
     return {name: _serialize_rate(rate) for name, rate in found._asdict().items()}
 
 

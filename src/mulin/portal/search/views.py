@@ -102,7 +102,7 @@ def _search_voices(viewer: Viewer, words: str) -> QuerySet[Voice]:
     typed = normalize_input(words) or words
     named = (
         Q(ticket=typed) if number else Q(ticket=typed) | match_unregistered_speaker(typed, marks)
-    )  # or the name and door she gave
+    )  # or the name and door that the speaker gave
     if PARTIAL_NUMBER.fullmatch(typed):
         named |= Q(thread__number__icontains=typed)
     if (called := Voice.objects.filter(named, viewer.build_scope_filter("voice.read", lookup="below"))).exists():

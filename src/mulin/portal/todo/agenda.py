@@ -53,7 +53,7 @@ def list_todays_appointments(viewer: Viewer, items: Sequence[TaskItem], now: dat
         within = path if len(list_path_prefixes(path)) > 1 else ""
         for one in list_events_on_day(viewer, to_local_date(now), within=within, now=now):
             if one.at and not one.off:
-                # Her own task leads to the staff page of the meeting.
+                # The viewer's own task leads to the staff page of the meeting.
                 href = known.href if (known := own.get((one.at, one.title))) else one.url
                 note = " · ".join(filter(None, (one.kind, one.where)))
                 own[one.at, one.title] = Appointment(one.at, one.title, href, note)

@@ -57,7 +57,7 @@ def second_motion(
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
             room.apply_entry("motion_seconded", {"motion": str(motion), "seat": str(seat)})
-            mover = Motion.objects.get(uuid=motion).mover  # in a later sitting she has another seat
+            mover = Motion.objects.get(uuid=motion).mover  # in a later sitting the mover has another seat
             if mover.person_id and Attendance.objects.filter(uuid=seat, person=mover.person_id).exists():
                 raise Refusal(_("提议的人不能自己附议，要另外一位。"))
         return Motion.objects.get(uuid=motion)

@@ -255,7 +255,8 @@ def send_due_duty_reminders(*, now: datetime) -> None:
 def notify_opinion_answered(row: Opinion, now: datetime) -> None:
     """Notify the author of an opinion whether it was adopted, and why."""
     with override("zh-hans"):
-        text = f"您在“{shorten_title(row.meeting.title)}”上提的意见，{row.get_answer_display()}：{format_for_quoting(row.reason)}。"
+        title, reason = shorten_title(row.meeting.title), format_for_quoting(row.reason)
+        text = f"您在“{title}”上提的意见，{row.get_answer_display()}：{reason}。"
     audience.notify_recipients(
         _list_seat_recipients(row.seat, row.meeting.place_path), about=row.meeting.thread.number, text=text, now=now
     )

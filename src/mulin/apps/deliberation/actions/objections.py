@@ -19,7 +19,7 @@ from mulin.core.meetings.actions.postponing import carry_items_over
 from mulin.core.meetings.actions.scheduling import clean_long_text
 from mulin.core.meetings.actions.transition import meeting_transaction
 from mulin.core.people.models import Person
-from mulin.core.people.phone import clean_phone_number as clean_phone
+from mulin.core.people.phone import clean_phone_number
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.calendar import load_working_calendar
 from mulin.core.records.days import to_local_date
@@ -63,7 +63,7 @@ def object_to_resolution(
             "objection_raised", {"order": order, "text": sealed, "channel": channel, "due": due.isoformat()}
         )
         held.store_result(str(order))
-        who = {} if person else {"name": clean_long_text(name, 120), "phone": clean_phone(phone)}
+        who = {} if person else {"name": clean_long_text(name, 120), "phone": clean_phone_number(phone)}
         return held.row.objections.create(
             order=order, text=words, channel=channel, at=now, due_on=due, person=person, **who
         )

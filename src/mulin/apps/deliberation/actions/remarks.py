@@ -28,7 +28,7 @@ def on_remark_heard(event: RemarkHeard) -> None:
 def _create_voice_for_remark(event: RemarkNoted) -> RemarkHeard:
     """Publish a remark and return the answering event with its voice number; refuse if no app answers."""
     told: dict[str, RemarkHeard] = {}
-    # Apps do not import each other: the voice app answers with an event while `publish` is still running.
+    # Apps do not import each other: the voice app answers with an event while `publish_event` is still running.
     token = _heard.set(told)
     try:
         publish_event(event)

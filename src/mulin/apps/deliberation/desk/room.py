@@ -147,7 +147,7 @@ def _run_room_handler(request: Request, row: Meeting, viewer: Viewer, what: str)
     except AlreadyThere as there:
         if _is_json_request(
             request
-        ):  # two recorders wrote her down: she sits there once, and what follows goes to that seat
+        ):  # two recorders signed in the same person, who keeps one seat; later acts go to that seat
             return ActResult(str(there), seat=str(there.seat.uuid))
         return _build_refusal_response(there)
     except Refusal as no:

@@ -30,7 +30,7 @@ from mulin.core.refusals import Refusal
 
 NAME = "name"  # nobody of the register: signed in by what was typed
 ADULT, GUEST = "adult", "guest"  # answers about a registered person who may have no vote
-ANOTHER = "+"  # ends an answer: she is not the one of that name who is there
+ANOTHER = "+"  # ends an answer: this is not the namesake who is already signed in
 CAPACITY_PRIORITY = (
     Capacity.RESIDENT,
     Capacity.REPRESENTATIVE,
@@ -56,7 +56,7 @@ def _choose_capacity(sent: SubmittedAct, comer: SignInMatch) -> str:
     if not entitled:
         return Capacity.RESIDENT
     if sent.meeting.roll.filter(person=None, name=comer.person.name if comer.person else comer.name).count() == 1:
-        return ""  # she was listed by her name alone
+        return ""  # listed by name alone
     return Capacity.GUEST if sent.state.roll else next(one for one in CAPACITY_PRIORITY if one in entitled)
 
 
@@ -215,7 +215,7 @@ def _resolve_sheet_line(sent: SubmittedAct, line: Arrival, start: datetime) -> S
             return Refusal(said % {"who": line.who})
         comer = (
             _require_single_match(found, line.who) if found else SignInMatch(line.who, "")
-        )  # she was there, known or not
+        )  # the person attended, whether or not a known resident
     except Refusal as refusal:
         return refusal
     act = uuid5(sent.meeting.uuid, f"{line.who} {line.door} {at:%H:%M}")

@@ -52,7 +52,7 @@ def find_people_to_sign_in(
         return [SignInMatch(name, "", card.person, listed=listed)]
     person = (
         find_resident_by_typed_name(f"{typed} {door}", meeting, viewer) if door else None
-    )  # refuses a door that is not hers
+    )  # refuses a door where the named person does not live
     people = [person] if person else meetings.search_possible_attendees(typed, meeting, viewer)
     holders = _find_office_holders(typed, meeting, to_local_date(now))
     found = [*_find_listed_matches(typed, meeting, viewer, people, holders), *holders]

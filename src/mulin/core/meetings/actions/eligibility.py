@@ -62,7 +62,7 @@ def require_eligible_voter(person: Person, *, path: str, age: int, day: date, of
     """
     facts = {"name": person.name, "age": age}
     second_home = Merge.objects.filter(kept=person, two_homes=True, other__place_path__startswith=path)
-    # Somebody registered without a door may live in any part of her community.
+    # Somebody registered without a door may live in any part of the community.
     here = person.place_path.startswith(path) or path.startswith(person.place_path) or second_home.exists()
     if not here or (person.left_on is not None and person.left_on <= day):
         raise NoVote(_("按登记，%(name)s 不住在这里，不能算一票。") % facts)

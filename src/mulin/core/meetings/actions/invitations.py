@@ -42,7 +42,7 @@ class NewRollLine:
     name: str = ""
     affected: bool = False
     named: bool = False
-    of_age: bool = False  # her birthday was checked
+    of_age: bool = False  # the birthday was checked
     phone: str = ""
 
 
@@ -79,7 +79,7 @@ def _exclude_already_listed(meeting: Meeting, lines: Sequence[NewRollLine], by: 
         names.add(key)
         if person:
             people.add(person)
-            typed.discard(key)  # the typed line is hers; a namesake gets a line of her own
+            typed.discard(key)  # the typed line is this person's; a namesake gets another line
         elif not listed:
             typed.add(key)
         if isinstance(line, NewRollLine) and not listed:
@@ -98,7 +98,7 @@ def add_to_roll(*, number: str, lines: Sequence[NewRollLine], by: Viewer, now: d
             if line.capacity not in Capacity.values:
                 raise Refusal(_("请选以什么身份来。"))
             person = line.person or _find_guest(line, held.meeting, now)
-            if person and not line.person and _is_listed(person, held.meeting, rows):  # found by her telephone
+            if person and not line.person and _is_listed(person, held.meeting, rows):  # found by telephone
                 continue
             name = clean_place_name(_get_name(line.name, person), 120)
             eligibility.require_voting_eligibility(held, person, line.capacity, of_age=line.of_age)

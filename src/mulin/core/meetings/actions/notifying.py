@@ -151,7 +151,7 @@ def retract_call_by_name(meeting: Meeting, state: rules.MeetingState, line: List
     number, draft = meeting.thread.number, bare_names.address_line(line.uuid, meeting.place_path)
     if delivery_records.list_delivered_notifications([number]).filter(number=draft.number).exists():
         text = f"{_word_request(line.name)}“{shorten_title(state.title)}”的名单上没有这一位了，不用专门来。"
-        # A namesake who stays on the roll must not count as her being put back.
+        # A namesake who stays on the roll must not count as this person being put back.
         has_namesake = meeting.roll.filter(name=line.name).exclude(uuid=line.uuid).exists()
         details = MessageDetails(kind="" if has_namesake else STRUCK_OFF.name, until=state.starts_at)
         notifications.queue_notifications(

@@ -25,8 +25,7 @@ from mulin.core.meetings.actions.deadlines import compute_material_deadline
 from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction, write_first_meeting_entry
 from mulin.core.meetings.models import AgendaItem, Answer, Invitation, Meeting
 from mulin.core.meetings.queries.procedures import get_procedure_in_force
-from mulin.core.meetings.rules import MeetingPhase, Procedure
-from mulin.core.meetings.rules import MeetingState as State
+from mulin.core.meetings.rules import MeetingPhase, MeetingState, Procedure
 from mulin.core.meetings.rules.powers import detect_subject_in_title
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import collapse_whitespace
@@ -285,12 +284,12 @@ def call_meeting(
     return meeting
 
 
-def _is_rescheduled(state: State, starts_at: datetime) -> bool:
+def _is_rescheduled(state: MeetingState, starts_at: datetime) -> bool:
     """Return whether a meeting gets another start time than the one its invitees answered to."""
     return state.phase is MeetingPhase.INQUORATE or (state.starts_at is not None and starts_at != state.starts_at)
 
 
-def _list_accepted_invitations(state: State) -> list[str]:
+def _list_accepted_invitations(state: MeetingState) -> list[str]:
     return sorted(name for name, one in state.invited.items() if one.answer in ACCEPTING_ANSWERS)
 
 

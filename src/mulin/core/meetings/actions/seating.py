@@ -37,7 +37,7 @@ class Namesake(AlreadyThere):
 
 @dataclass(frozen=True, kw_only=True)
 class SignInLine:
-    """One line of a sign-in sheet, with the arguments of `sign_in`; `went` is the time of leaving."""
+    """One line of a sign-in sheet, with the arguments of `sign_in_attendee`; `went` is the time of leaving."""
 
     person: Person | None = None
     office: Office | None = None

@@ -61,7 +61,10 @@ class MeetingTransaction(FoldedTransaction[rules.MeetingState]):
 
 @dataclass
 class _MeetingBatch:
-    """The state that one action inside `batch_meeting_actions` leaves for the next; `stored` counts entries written before."""
+    """The state that one action inside `batch_meeting_actions` leaves for the next.
+
+    `stored` counts the entries written before the batch.
+    """
 
     number: str
     stored: int

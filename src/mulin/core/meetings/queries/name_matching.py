@@ -20,7 +20,7 @@ from mulin.core.places.models import Kind
 from mulin.core.refusals import Refusal
 
 MOST_COLUMNS = 8
-UNREGISTERED = "不在册"  # typed behind a name: she is not the resident who has it
+UNREGISTERED = "不在册"  # typed after a name: this person is not the resident of that name
 _WORD = re.compile(r"[^\s,，、;；()（）]+")
 
 

@@ -13,8 +13,7 @@ from mulin.core.groups.office_holders import list_serving_members
 from mulin.core.i18n.language import format_short_date
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Capacity, Listed, Meeting
-from mulin.core.meetings.queries.compliance import list_procedure_violations
-from mulin.core.meetings.queries.compliance import load_meeting_state as state_of
+from mulin.core.meetings.queries.compliance import list_procedure_violations, load_meeting_state
 from mulin.core.meetings.queries.electorate import count_electorate
 from mulin.core.meetings.rules import MeetingPhase, Procedure, ProcedureViolation
 from mulin.core.meetings.rules.composition import list_roll_violations
@@ -118,7 +117,7 @@ def _get_next_preparation_step(state: rules.MeetingState) -> str:
 
 def build_meeting_progress(meeting: Meeting, *, now: datetime) -> MeetingProgress:
     """Build a meeting's progress, next step and obstacles from its entries."""
-    state = state_of(meeting)
+    state = load_meeting_state(meeting)
     step, procedure = _get_next_preparation_step(state), state.procedure or rules.NO_PROCEDURE
     act = {
         "roll": "notice",

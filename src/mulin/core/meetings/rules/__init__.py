@@ -1,7 +1,8 @@
 """A meeting's state transitions and the requirements of its procedure, as pure functions.
 
-Only `apply_meeting_entry` and `fold_meeting_entries` know which event may follow which. An action checks before it writes, and
-`mulin verify` checks every stored entry again: both must agree. `list_action_violations` lists the reasons against an action.
+Only `apply_meeting_entry` and `fold_meeting_entries` know which event may follow which. An action checks
+before it writes, and `mulin verify` checks every stored entry again: both must agree. `list_action_violations`
+lists the reasons against an action.
 """
 
 from mulin.core.meetings.rules.app_event_types import get_claimed_event_types, register_event_types

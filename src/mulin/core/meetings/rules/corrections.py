@@ -58,6 +58,6 @@ def apply_sign_in_removed(state: MeetingState, said: MeetingEntry) -> MeetingSta
     require(all(other.proxy != name for other in state.seats.values()), _("这一位还代着别人，请先去掉被代的那一位。"))
     seats = {uuid: one for uuid, one in state.seats.items() if uuid != name}
     same_door = [uuid for uuid, one in seats.items() if one.with_seat == name]
-    for uuid in same_door:  # the next of her household now carries its one vote
+    for uuid in same_door:  # the next of the household now carries its one vote
         seats[uuid] = replace(seats[uuid], with_seat="" if uuid == same_door[0] else same_door[0])
     return replace(state, seats=seats, struck_seats=state.struck_seats | {(state.sitting, state.seat_numbers[name])})

@@ -12,7 +12,11 @@ _SPACED_NAME = re.compile(r"^([一-鿿]) ([一-鿿])(?: ([一-鿿]))?(?= |$)")
 def extract_name_and_door(line: str) -> str:
     """Strip the running number, sex, age, telephone and identity number from a pasted line.
 
-    >>> [extract_name_and_door(line) for line in ("1. 王桂芳 女 3-201 13800001234", "2 王　芳 3幢202", "3 幢 201 王桂芳")]
-    ['王桂芳 3-201', '王芳 3幢202', '3 幢 201 王桂芳']
+    >>> extract_name_and_door("1. 王桂芳 女 3-201 13800001234")
+    '王桂芳 3-201'
+    >>> extract_name_and_door("2 王　芳 3幢202")
+    '王芳 3幢202'
+    >>> extract_name_and_door("3 幢 201 王桂芳")
+    '3 幢 201 王桂芳'
     """
     return _SPACED_NAME.sub(r"\1\2\3", " ".join(_OTHER_COLUMNS.sub(" ", line).split()))

@@ -220,7 +220,7 @@ def _serve_roll_line_action(
 ) -> HttpResponse:
     row = get_managed_meeting_or_404(request, number)
     line = queries.list_visible_roll(row, request.viewer).filter(uuid=listed).first()
-    if line is None:  # a colleague took her off, or the button was pressed twice
+    if line is None:  # a colleague removed the line, or the button was pressed twice
         messages.warning(request, _("名单上没有这一位。"))
         return redirect("meetings:roll", number)
     action = replace(build(request, number, [line]), intro="meetings/roll_line.html")
