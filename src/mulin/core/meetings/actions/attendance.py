@@ -44,15 +44,15 @@ def sign_in_attendee(
 ) -> Attendance:
     """Sign a resident, an office holder (named publicly) or just a name in to a meeting.
 
-    Whoever comes for a `unit` says which. `listed` is her line in the list of those entitled; a person is found there
-    by herself. `proxy` is the seat of who stands for somebody absent. The seat gets the uuid of the `act`, so that a
-    device that is cut off can go on with it. Whoever had gone has come back, on the seat she had. `another` says that
-    she is not the one of the same name who is there already.
+    `unit` is the unit that the attendee represents. `listed` is the attendee's line on the roll; a resident's line is
+    found without it. `proxy` is the seat of the attendee who stands in for an absent person. The new seat gets the
+    uuid `act`, so that an offline device can refer to it. An attendee who had left returns to the same seat.
+    `another` says that this is not the namesake who is already signed in.
 
     Raises
     ------
     AlreadyThere
-        She is signed in and has not gone; her seat comes with it.
+        The person is signed in and has not left; the exception carries the seat.
     """
     one = SignInLine(
         person=person,
