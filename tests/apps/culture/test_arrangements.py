@@ -4,8 +4,12 @@ from __future__ import annotations
 
 from dataclasses import replace
 from datetime import date
+from importlib import import_module
+from types import SimpleNamespace
 
 import pytest
+from django.apps import apps
+from django.db import connection
 from django.utils import timezone
 
 from mulin.apps.culture.actions import dates, lottery, planning, sign_ups
@@ -261,3 +265,67 @@ def test_a_part_that_is_arranged_for_a_day_without_its_festival_is_left_alone(wo
     move_to(banquet, 3, hour=10)
     Class(world.gh, day=1, kind="outing", parent=festival.row, words=ActivityDescription("彩排"))
     assert tasks(world, at(1, 9)) == []
+
+
+OUTSIDE = "百家宴 · 所属的活动改了时间，这一项落在了外面"
+
+
+def set_hours(activity, starts: float, ends: float, day: int = 3) -> None:
+    plan = OccasionPlan(at(day, starts), at(day, ends), None, "二楼")
+    dates.move_occasion(order=1, to=plan, why="太热", **activity.how(0, 10))
+
+
+@pytest.mark.parametrize(
+    ("starts", "ends", "flagged"), [(14, 16, True), (10, 11, True), (8, 10, True), (8, 12, False), (9, 11, False)]
+)
+def test_a_part_outside_the_new_hours_of_its_festival_is_a_task(world, fair, starts, ends, flagged):
+    set_hours(fair[0], starts, ends)
+    assert tasks(world) == [OUTSIDE] * flagged
+    assert [row.cause for row in Setback.objects.all()] == ["festival_hours"] * flagged
+
+
+def test_who_comes_to_a_part_hears_of_the_new_hours_and_that_they_were_put_back(world, fair):
+    festival, _banquet = fair
+    form = {"do": "move", "day": to_local_date(at(3)), "starts": "14:00", "ends": "16:00", "spot": "二楼", "why": "冷"}
+    worker = signed_in("gh-worker", "worker", world.gh)
+    assert OUTSIDE in worker.post(f"/desk/activities/{festival.number}/1/", form, follow=True).text
+    warning = f"“百家宴”：“睦邻节”改了时间，{name_day(3)}这一项几点办还没有定。去以前请先打电话问社区。"
+    assert ring(world.wang, at(0, 11)) == [warning]
+    set_hours(festival, 9, 11)
+    assert tasks(world, at(0, 12)) == []
+    assert ring(world.wang, at(0, 12)) == [f"“百家宴”：{name_day(3)}照常办，请按最近通知的时间来。"]
+
+
+def test_a_part_stays_outside_after_its_shortened_festival_has_ended(world, fair):
+    set_hours(fair[0], 7, 8)
+    assert tasks(world) == [OUTSIDE]
+    assert tasks(world, at(3, 8.5)) == [OUTSIDE]
+
+
+def test_a_part_arranged_outside_the_hours_of_its_festival_is_left_alone(world, fair):
+    festival, banquet = fair
+    set_hours(banquet, 18, 20)
+    for hours in ((9, 21), (8, 10)):
+        set_hours(festival, *hours)
+        assert tasks(world) == []
+
+
+def test_a_part_that_moved_to_another_day_before_its_festival_is_still_watched(world, fair):
+    festival, banquet = fair
+    move_to(banquet, 10)
+    move_to(festival, 10)
+    assert tasks(world) == []
+    set_hours(festival, 14, 16, day=10)
+    assert tasks(world) == [OUTSIDE]
+    set_hours(banquet, 14, 16, day=10)
+    assert tasks(world) == []
+
+
+def test_a_setback_stored_without_a_cause_is_migrated_and_stays_handled(world, fair):
+    move_to(fair[0], 10)
+    assert tasks(world) == [LEFT]
+    Setback.objects.update(cause="", handled_at=at(0, 11))
+    migration = import_module("mulin.core.notifications.migrations.0005_festival_causes")
+    migration.name_festival_cause(apps, SimpleNamespace(connection=connection))
+    assert tasks(world, at(0, 12)) == []
+    assert Setback.objects.get().cause == "festival_day"

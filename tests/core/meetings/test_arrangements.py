@@ -4,16 +4,19 @@ from __future__ import annotations
 
 import pytest
 
+from mulin.apps.voice.actions import intake
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings import actions
 from mulin.core.meetings.models import Invitation
 from mulin.core.notifications import arrangement_checks, following
+from mulin.core.notifications.models import Notification
 from mulin.core.people.actions import record_departure, undo_departure
 from mulin.core.places.models import Facility, FormerHours
 from mulin.core.records import tasks as records_tasks
 from mulin.core.refusals import Refusal
 from tests.apps.culture.activity_setup import at, room
-from tests.pending_notifications import ring
+from tests.apps.voice.test_matter_workflow import heard, opened
+from tests.pending_notifications import read_call_list, ring, ring_everybody
 from tests.world import build
 
 
@@ -42,6 +45,25 @@ def test_who_comes_hears_that_the_room_is_closed_and_that_it_is_open_again(world
     Facility.objects.update(ends_on=None)
     arrangement_checks.check_arrangements(now=at(2, 9))
     assert ring(world.wang, at(2, 9)) == ["活动室又能用了，“停车”照常在那里开。"]
+
+
+def test_an_invited_unit_and_a_speaker_known_only_by_telephone_hear_of_the_closed_room(world, meeting):
+    how = {"number": meeting.thread.number, "by": SYSTEM, "now": at(0, 10)}
+    said = heard(world, speaker=intake.Speaker(phone="00000007777"), place=world.gh)
+    opened(world, said.voice.thread.number)
+    actions.add_agenda_item(title="楼道灯", about=said.voice.thread.number, **how)
+    actions.invite_to_meeting(unit=world.property, **how)
+    ring_everybody(at(0, 11))
+    for day, ends_on, words in [
+        (1, at(0, 12).date(), "“停车”原定的活动室停用了。请先别去，社区定好地方再通知您。"),
+        (2, None, "活动室又能用了，“停车”照常在那里开。"),
+    ]:
+        Facility.objects.update(ends_on=ends_on)
+        for _tick in range(2):
+            arrangement_checks.check_arrangements(now=at(day, 9))
+        assert read_call_list(world.worker, at(day, 9)) == [("不留名", words), (world.property.name, words)]
+        assert list(Notification.objects.filter(done_at=None).values_list("person", "way")) == [(None, "call")] * 2
+        ring_everybody(at(day, 10))
 
 
 def test_who_comes_hears_that_the_room_is_no_longer_open_at_that_time(world, meeting):

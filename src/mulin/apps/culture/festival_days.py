@@ -1,40 +1,63 @@
-"""Watching the parts of a festival: a part is left behind if the festival gives up its day after it was arranged."""
+"""Watching the parts of a festival, which are left behind if it gives up their day or their hours."""
 
 from __future__ import annotations
 
 import json
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import date, datetime
 from functools import partial
 
 from mulin.apps.culture.actions.date_notices import list_expected_people
 from mulin.apps.culture.models import Activity, Occasion
-from mulin.core.notifications.arrangement_checks import LEFT_BEHIND, Arrangement, Obstacle
+from mulin.core.notifications.arrangement_checks import Arrangement, Cause, Obstacle
 from mulin.core.notifications.kinds import MessageWording
 from mulin.core.notifications.template_fields import ShortMessage, format_brief_time
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 
 VERBS = ("activity_announced", "occasions_added", "occasion_moved", "occasion_cancelled")
+Span = tuple[datetime, datetime]
+
+
+def _is_covered(span: Span, hours: Iterable[Span]) -> bool:
+    """Return whether every moment of a span lies within some of the hours; an empty span does."""
+    reached, end = span
+    for starts, ends in sorted(hours):
+        if starts <= reached:
+            reached = max(reached, ends)
+    return reached >= end
 
 
 class _History:
-    """The days of an activity's occasions, replayed from its entries; `seq` is an entry's place in the register."""
+    """The times of an activity's occasions, replayed from its entries; `seq` is an entry's place in the register."""
 
     def __init__(self) -> None:
-        self.days: dict[int, date | None] = {}  # by occasion; None if it is cancelled
+        self.spans: dict[int, Span] = {}  # by occasion; a cancelled one is left out
+        self.versions: dict[int, dict[int, Span]] = {}  # the spans after each `seq`
         self.arranged: dict[int, int] = {}  # the `seq` of each occasion's last change
         self.given_up: dict[date, tuple[int, int]] = {}  # the `seq`, and the occasion that was the last to leave
 
-    def set_day(self, order: int, day: date | None, seq: int) -> None:
+    def set_span(self, order: int, span: Span | None, seq: int) -> None:
         """Record that an occasion was added, moved or cancelled."""
-        before, self.days[order], self.arranged[order] = self.days.get(order), day, seq
-        if day:
-            self.given_up.pop(day, None)
-        if before and before not in self.days.values():
-            self.given_up[before] = seq, order
+        before = self.spans.pop(order, None)
+        if span:
+            self.spans[order] = span
+            self.given_up.pop(to_local_date(span[0]), None)
+        self.arranged[order], self.versions[seq] = seq, dict(self.spans)
+        if before and not _select_day(self.spans, day := to_local_date(before[0])):
+            self.given_up[day] = seq, order
+
+    def find_hours_as_arranged(self, day: date, seq: int) -> dict[int, Span]:
+        """Return a day's occasions as they stood at `seq`, or when the activity first came to that day afterwards."""
+        since = max((one for one in self.versions if one < seq), default=0)
+        held = (_select_day(spans, day) for one, spans in self.versions.items() if one >= since)
+        return next(filter(None, held), {})
+
+
+def _select_day(spans: Mapping[int, Span], day: date) -> dict[int, Span]:
+    return {order: span for order, span in spans.items() if to_local_date(span[0]) == day}
 
 
 def _read_histories(threads: set[int]) -> dict[int, _History]:
@@ -43,10 +66,34 @@ def _read_histories(threads: set[int]) -> dict[int, _History]:
     for thread, seq, verb, payload in entries.values_list("thread", "seq", "verb", "payload"):
         fact = json.loads(payload)
         if verb == "occasion_cancelled":
-            found[thread].set_day(fact["order"], None, seq)
-        for order, starts, *_rest in [fact["occasion"]] if "occasion" in fact else fact.get("occasions", ()):
-            found[thread].set_day(order, to_local_date(datetime.fromisoformat(starts)), seq)
+            found[thread].set_span(fact["order"], None, seq)
+        for order, starts, ends, *_rest in [fact["occasion"]] if "occasion" in fact else fact.get("occasions", ()):
+            found[thread].set_span(order, (datetime.fromisoformat(starts), datetime.fromisoformat(ends)), seq)
     return found
+
+
+def _find_loss(festival: _History, row: Occasion, arranged: int) -> tuple[Cause, int] | None:
+    """Return what a festival has given up of a part's occasion since it was `arranged`, and with which occasion.
+
+    Time that lay outside the festival from the start, such as setting up or a dinner afterwards, is no loss.
+    """
+    day = to_local_date(row.starts_at)
+    if day in festival.given_up:
+        seq, order = festival.given_up[day]
+        return (Cause.FESTIVAL_DAY, order) if arranged < seq else None
+    for order, (starts, ends) in festival.find_hours_as_arranged(day, arranged).items():
+        if not _is_covered((max(starts, row.starts_at), min(ends, row.ends_at)), festival.spans.values()):
+            return Cause.FESTIVAL_HOURS, order
+    return None
+
+
+def _build_obstacle(cause: Cause, part: Activity, festival: Activity, when: str) -> Obstacle:
+    if cause == Cause.FESTIVAL_DAY:
+        news, short = f"有变动，{when}这一项办不办还没有定", f"{when}可能不办，请先打电话"
+    else:
+        news, short = f"改了时间，{when}这一项几点办还没有定", f"{when}时间未定，请先打电话"
+    text = f"“{part.title}”：“{festival.title}”{news}。去以前请先打电话问社区。"
+    return Obstacle(cause, MessageWording(text, ShortMessage(short, title=part.title)))
 
 
 class FestivalDays:
@@ -54,17 +101,14 @@ class FestivalDays:
 
     def __init__(self, activities: Sequence[Activity], dates: Mapping[int, Sequence[Occasion]]) -> None:
         self.dates = dates
-        apart = [
-            (part, part.parent)
-            for part in activities
-            if part.parent and not all(self._find_around(part, to_local_date(row.starts_at)) for row in dates[part.pk])
-        ]
+        apart = [(part, part.parent) for part in activities if part.parent and self._list_outside(part, dates[part.pk])]
         self.histories = _read_histories({one.thread_id for pair in apart for one in pair})
         rows = Occasion.objects.filter(activity__in=[festival.pk for _part, festival in apart])
         self.keys = {(activity, order): key for activity, order, key in rows.values_list("activity", "order", "pk")}
 
-    def _find_around(self, part: Activity, day: date) -> list[Occasion]:
-        return [row for row in self.dates.get(part.parent_id or 0, ()) if to_local_date(row.starts_at) == day]
+    def _list_outside(self, part: Activity, rows: Sequence[Occasion]) -> list[Occasion]:
+        hours = [(row.starts_at, row.ends_at) for row in self.dates.get(part.parent_id or 0, ())]
+        return [row for row in rows if not _is_covered((row.starts_at, row.ends_at), hours)]
 
     def list_arrangements(self, whole: Arrangement, part: Activity, now: datetime) -> Iterator[Arrangement]:
         """Yield an arrangement for each coming day of a part, and nothing for an activity that is no part."""
@@ -72,19 +116,21 @@ class FestivalDays:
             return
         for day in dict.fromkeys(to_local_date(row.starts_at) for row in self.dates[part.pk]):
             own = [row for row in self.dates[part.pk] if to_local_date(row.starts_at) == day]
-            rests_on, obstacle, when = [row.pk for row in self._find_around(part, day)], None, format_brief_time(day)
-            seq, order = (0, 0) if rests_on else self.histories[festival.thread_id].given_up.get(day, (0, 0))
-            if seq and any(self.histories[part.thread_id].arranged.get(row.order, 0) < seq for row in own):
-                text = f"“{part.title}”：“{festival.title}”有变动，{when}这一项办不办还没有定。去以前请先打电话问社区。"
-                short = ShortMessage(f"{when}可能不办，请先打电话", title=part.title)
-                rests_on, obstacle = [self.keys[festival.pk, order]], Obstacle(LEFT_BEHIND, MessageWording(text, short))
+            rests_on = [row.pk for row in self.dates.get(festival.pk, ()) if to_local_date(row.starts_at) == day]
+            obstacle, left, when = None, [], format_brief_time(day)
+            for row in self._list_outside(part, own):
+                arranged = self.histories[part.thread_id].arranged.get(row.order, 0)
+                if loss := _find_loss(self.histories[festival.thread_id], row, arranged):
+                    obstacle = _build_obstacle(loss[0], part, festival, when)
+                    rests_on.append(self.keys[festival.pk, loss[1]])
+                    left.append(row)
             yield replace(
                 whole,
                 key=f"{part.number}/festival/{day}",
                 day=day,
                 rests_on={(Occasion, key) for key in rests_on},
                 obstacle=obstacle,
-                people=partial(list_expected_people, part, own, now),
+                people=partial(list_expected_people, part, left or own, now),
                 all_clear=MessageWording(
                     f"“{part.title}”：{when}照常办，请按最近通知的时间来。",
                     ShortMessage(f"{when}照常办", title=part.title),

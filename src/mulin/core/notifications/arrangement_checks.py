@@ -7,7 +7,6 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime, timedelta
 from operator import attrgetter
-from typing import Final, Literal
 from uuid import UUID
 
 from django.db import transaction
@@ -30,7 +29,6 @@ from mulin.core.records.days import to_local_date
 from mulin.core.registry import Registry
 
 Cause = Setback.Cause
-LEFT_BEHIND: Final = ""  # in place of a cause: what the arrangement is a part of has moved or is off
 DependencyKey = tuple[type[Model], int | None]  # a model and a primary key
 SETBACK_KIND = kinds.NotificationKind("setback", at_once=True)
 TIME_TO_HANDLE = timedelta(days=2)
@@ -40,7 +38,7 @@ TIME_TO_HANDLE = timedelta(days=2)
 class Obstacle:
     """The reason why an arrangement cannot be kept; without a `warning` for its people it is only a task."""
 
-    cause: Cause | Literal[""]
+    cause: Cause
     warning: MessageWording | None = None
 
 
@@ -110,7 +108,7 @@ def register(watch: ArrangementWatch) -> None:
 
 def _add_cause_label(task: tasks.Task, _today: date) -> tasks.Task:
     cause, _space, title = task.text.partition(" ")
-    return replace(task, text=f"{title} · {Setback.describe_cause(cause)}")
+    return replace(task, text=f"{title} · {Cause(cause).label}")
 
 
 class SetbackPolicy:

@@ -55,7 +55,7 @@ def warn_of_broken_arrangements(request: Request, rows: Iterable[Model]) -> None
     ]
     arrangement_checks.check_arrangements(now=now)
     if found:
-        named = [f"{one.title} · {Setback.describe_cause(obstacle.cause)}" for one, obstacle in found[:MOST_NAMED]]
+        named = [f"{one.title} · {obstacle.cause.label}" for one, obstacle in found[:MOST_NAMED]]
         facts = {"count": len(found), "named": _("；").join(named)}
         messages.warning(request, _("受影响的安排（%(count)s）已列入待办：%(named)s") % facts)
 

@@ -126,6 +126,8 @@ class Setback(models.Model):
         ROOM_HOURS = "room_hours", _("开放时间改了，届时场地不开")
         ROOM_SMALL = "room_small", _("场地坐不下")
         SEATS = "seats", _("名额少于一起报名的人数")
+        FESTIVAL_DAY = "festival_day", _("所属的活动那天不办了，这一项还没有跟着改")
+        FESTIVAL_HOURS = "festival_hours", _("所属的活动改了时间，这一项落在了外面")
         NO_LEADER = "no_leader", _("带队人已卸任或不在本地")
         STATION_CLOSED = "station_closed", _("借用点已停用")
         STATION_SHUT = "station_shut", _("交接那天借用点不开门")
@@ -152,12 +154,7 @@ class Setback(models.Model):
     def __str__(self) -> str:
         return self.title
 
-    @classmethod
-    def describe_cause(cls, cause: str) -> str:
-        """Return a cause in words. Without one, nothing is wrong with the arrangement, but its whole has gone."""
-        return str(cls.Cause(cause).label if cause else _("所属的活动那天不办了，这一项还没有跟着改"))
-
     @property
     def reason(self) -> str:
         """Return the setback's cause in words."""
-        return self.describe_cause(self.cause)
+        return str(self.Cause(self.cause).label)
