@@ -20,8 +20,8 @@ class CompileLoops(BuildHookInterface):
         root = Path(self.root, "src")
         compiled = runpy.run_path(str(root / "mulin" / "compiled.py"))  # the package is not installed yet
         for source in sorted(root.rglob("*.c")):
-            library = Path(self.scratch.name, compiled["library_name"](source))
-            if not compiled["build"](source, library):
+            library = Path(self.scratch.name, compiled["compute_library_name"](source))
+            if not compiled["compile_c_library"](source, library):
                 self.app.display_warning(f"{source.relative_to(root)} was not compiled; NumPy will do its work.")
                 continue
             build_data["force_include"][str(library)] = str(source.relative_to(root).with_name(library.name))

@@ -29,13 +29,13 @@ def _folder() -> Path:
     return folder
 
 
-def library_name(source: Path) -> str:
+def compute_library_name(source: Path) -> str:
     """The file `siting/kernel.c` becomes `siting-<hash>.so`."""
     mark = hashlib.sha256(source.read_bytes() + platform.machine().encode()).hexdigest()[:16]
     return f"{source.parent.name}-{mark}.so"
 
 
-def build(source: Path, target: Path) -> bool:
+def compile_c_library(source: Path, target: Path) -> bool:
     """Compile one C file; False when there is no compiler that works."""
     compiler = shutil.which("cc") or shutil.which("gcc") or shutil.which("clang")
     if compiler is None:
@@ -56,10 +56,10 @@ def load(source: Path) -> Any | None:
     """The library of one C file, or None: it is not shipped and cannot be built, or `MULIN_KERNEL=0`."""
     if os.environ.get("MULIN_KERNEL") == "0" or os.name != "posix":
         return None
-    shipped = source.with_name(library_name(source))
+    shipped = source.with_name(compute_library_name(source))
     try:
         target = shipped if shipped.exists() else _folder() / shipped.name
-        there = target.exists() or (os.environ.get("MULIN_MODE") != "production" and build(source, target))
+        there = target.exists() or (os.environ.get("MULIN_MODE") != "production" and compile_c_library(source, target))
         return ctypes.CDLL(str(target)) if there else None
     except (OSError, RuntimeError):
         return None

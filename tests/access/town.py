@@ -1,7 +1,7 @@
 """The sub-district of the access tables, with one viewer for each role.
 
-Every viewer with a login comes from `build_login_viewer`, over real grants, offices and pairs. Some of these begin or end today
-or ended yesterday, so a wrong comparison of dates changes the tables too.
+Every viewer with a login comes from `build_login_viewer`, over real grants, offices and pairs. Some of these begin
+or end today or ended yesterday, so a wrong comparison of dates changes the tables too.
 """
 
 from __future__ import annotations

@@ -55,7 +55,8 @@ def lines() -> list[tuple[Action, str | Open | Step]]:
 def test_every_action_has_a_line() -> None:
     missing = sorted(actions_in_source() - {name_of(action) for action, _line in lines()})
     assert not missing, (
-        "Give each of these a line in the test_action_permissions.py of its package (see tests/actions/permission_lines.py): "
+        "Give each of these a line in the test_action_permissions.py of its package "
+        "(see tests/actions/permission_lines.py): "
         "in the table of a scenario that calls it with `s.do`, or, if it checks nothing, in UNCHECKED.\n"
         + "\n".join(missing)
     )

@@ -158,7 +158,7 @@ class RemarkNoted:
     """Event: a remark made at a meeting was noted down, to be registered as a report.
 
     `about` is the thread of the agenda item, `act` the uuid of the act of noting it down, `kind` the
-    kind of remark, `person` the speaker's uuid and `name` her name as it was signed in.
+    kind of remark, `person` the speaker's uuid and `name` the name on the sign-in sheet.
     """
 
     meeting: str

@@ -34,7 +34,7 @@ class Viewer:
     secret was presented in this session.
     """
 
-    ref: str = ""  # "login:<uuid>", "unit:<uuid>", "system"; empty for a passer-by, a slip in her hand or not
+    ref: str = ""  # "login:<uuid>", "unit:<uuid>", "system"; empty if anonymous, even with a receipt
     name: str = ""
     person: str = ""
     groups: frozenset[str] = frozenset()

@@ -36,7 +36,7 @@ def require_max_length(text: str, most: int) -> str:
 
 @dataclass
 class CaughtRefusal:
-    """The result of an `catch_refusal` block: the refusal that ended it, if any."""
+    """The result of a `catch_refusal` block: the refusal that ended it, if any."""
 
     refusal: Refusal | None = None
 

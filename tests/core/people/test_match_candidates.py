@@ -9,15 +9,14 @@ from itertools import product
 import pytest
 
 from mulin.core.people.match_candidates import CandidateIndex
-from mulin.core.people.matching import (
+from mulin.core.people.match_rows import (
     ImportedListIndex,
-    MatchDoubt,
     PersonInRow,
     RegisteredPerson,
     get_door_path,
     list_lookup_keys,
-    match_row_to_person,
 )
+from mulin.core.people.matching import MatchDoubt, match_row_to_person
 
 HERE, DOOR = "BG/GH/", "BG/GH/3/201/"
 GIVEN = "桂秀玉兰英芳珍华明国建春凤梅金红文云荣香"

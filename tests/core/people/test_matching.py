@@ -4,14 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from mulin.core.people.matching import (
-    ImportedListIndex,
-    MatchDoubt,
-    MatchResult,
-    PersonInRow,
-    RegisteredPerson,
-    match_row_to_person,
-)
+from mulin.core.people.match_rows import ImportedListIndex, PersonInRow, RegisteredPerson
+from mulin.core.people.matching import MatchDoubt, MatchResult, match_row_to_person
 
 HERE, DOOR, OTHER, FAR = "BG/GH/", "BG/GH/3/201/", "BG/GH/4/101/", "BG/YX/6/1/"
 WANG = RegisteredPerson(1, "王桂芳", DOOR, 1944, "13800001234", since=2020)

@@ -15,7 +15,8 @@ import pytest
 
 from mulin.core.gate import SYSTEM
 from mulin.core.people.actions import merge_people, record_departure
-from mulin.core.people.matching import MatchDoubt, MatchResult, PersonInRow
+from mulin.core.people.match_rows import PersonInRow
+from mulin.core.people.matching import MatchDoubt, MatchResult
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.project.imports.journal import ImportJournal

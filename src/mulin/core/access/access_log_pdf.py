@@ -27,9 +27,9 @@ LATELY, MOST = timedelta(days=183), 60
 
 def render_access_log_pdf(person: Person, *, now: datetime, complete: bool = True) -> HttpResponse:
     """Render the last half year of a resident's access log by day, with repeats on one day as one line."""
-    hers = Look.objects.filter(subject=person.uuid, at__gte=now - LATELY)
-    # Looks at marks and the purposes of handovers can tell that she has a mark.
-    rows = list((hers if complete else hers.exclude(field__in=FIELDS)).order_by("-pk")[: MOST * 4])
+    own_log = Look.objects.filter(subject=person.uuid, at__gte=now - LATELY)
+    # Looks at marks and the purposes of handovers can tell that the resident has a mark.
+    rows = list((own_log if complete else own_log.exclude(field__in=FIELDS)).order_by("-pk")[: MOST * 4])
     named, told = get_actor_names_for_subject(row.viewer for row in rows), get_access_log_field_labels()
     blocks: list[typeset.Heading | typeset.Paragraph] = []
     given = list(list_data_handovers(person).filter(made_at__gte=now - LATELY)[:MOST]) if complete else []

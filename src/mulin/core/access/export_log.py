@@ -35,7 +35,7 @@ class ExportLogMiddleware:
         if declared is None:
             if _is_download(response):
                 raise ImproperlyConfigured("A download must declare whom it names; see mulin.core.exports.")
-        # Whoever is not signed in gets personal data only with a slip, which makes it her own.
+        # An anonymous visitor gets personal data only with a receipt, and so only their own.
         elif declared is not NOBODY and request.method != "HEAD" and request.viewer.ref:
             write_access_log_rows(
                 subjects=dict.fromkeys(filter(None, declared.people)),

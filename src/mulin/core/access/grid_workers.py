@@ -60,9 +60,11 @@ def _list_grids_whose_worker_left(viewer: Viewer, now: datetime) -> QuerySet[Gri
     grants = _list_grid_worker_grants(today).alias(
         who=_strip_dashes(Cast("login__uuid", TextField())), home=Cast(OuterRef("place_path"), TextField())
     )
-    hers = grants.filter(who=OuterRef("who"), home__startswith=Cast("place__path", TextField()))
+    worker_grants = grants.filter(who=OuterRef("who"), home__startswith=Cast("place__path", TextField()))
     rows = Grid.objects.filter(viewer.build_scope_filter(MANAGE)).exclude(worker="")
-    return rows.annotate(who=_strip_dashes(Substr("worker", len(PREFIX) + 1)), today=Value(today)).filter(~Exists(hers))
+    return rows.annotate(who=_strip_dashes(Substr("worker", len(PREFIX) + 1)), today=Value(today)).filter(
+        ~Exists(worker_grants)
+    )
 
 
 def register_tasks() -> None:

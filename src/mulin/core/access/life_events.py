@@ -39,8 +39,8 @@ def _end_cards_and_logins(work: DepartureContext) -> None:
     for login in own:
         end_sessions(login)
     work.update_rows(own, is_active=False)
-    hers = Login.objects.filter(Q(person=work.person) | Q(resident=work.person), is_active=True)
-    for login in hers.order_by("pk"):
+    active_logins = Login.objects.filter(Q(person=work.person) | Q(resident=work.person), is_active=True)
+    for login in active_logins.order_by("pk"):
         if work.died:
             with suppress(LastSteward):  # nobody could open any account again
                 disable_login(login, by=SYSTEM, now=work.now)

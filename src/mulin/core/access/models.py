@@ -55,7 +55,7 @@ class Login(AbstractBaseUser):
     first_until = models.DateTimeField(null=True, blank=True)
     epoch = models.PositiveIntegerField(default=0)
     created_at = models.DateTimeField()
-    sentences = models.TextField(blank=True, default="")  # what she writes often, one a line
+    sentences = models.TextField(blank=True, default="")  # the worker's stock phrases, one a line
 
     USERNAME_FIELD = "username"
     REQUIRED_FIELDS: list[str] = []  # type: ignore[misc]

@@ -45,10 +45,20 @@ def _normalize_password(password: str) -> str:
 def is_predictable_password(password: str) -> bool:
     """Return whether a password is only digits, a short repetition, keyboard runs or a common phrase.
 
-    >>> [is_predictable_password(text) for text in ("13800001234", "abab abab ab", "1qaz2wsx3edc", "好好学习天天向上！")]
-    [True, True, True, True]
-    >>> [is_predictable_password(text) for text in ("三楼的猫爱吃鱼干和月饼", "correct horse battery", "7K3Q-9XHB-2M4P-WT6R")]
-    [False, False, False]
+    >>> is_predictable_password("13800001234")
+    True
+    >>> is_predictable_password("abab abab ab")
+    True
+    >>> is_predictable_password("1qaz2wsx3edc")
+    True
+    >>> is_predictable_password("好好学习天天向上！")
+    True
+    >>> is_predictable_password("三楼的猫爱吃鱼干和月饼")
+    False
+    >>> is_predictable_password("correct horse battery")
+    False
+    >>> is_predictable_password("7K3Q-9XHB-2M4P-WT6R")
+    False
     """
     text = _normalize_password(password)
     if not text or text.isdigit() or len(set(text)) < 4:

@@ -77,9 +77,11 @@ def find_link_by_macs(macs: Iterable[str]) -> OneTimeLink | None:
 def list_employing_units(people: Iterable[Person], *, since: date) -> set[str]:
     """Return the uuids of the units these people worked for since a day: by login, membership or office."""
     keys = [one.pk for one in people]
-    hers = Q(person__in=keys) | Q(resident__in=keys)
+    of_people = Q(person__in=keys) | Q(resident__in=keys)
     then = Q(person__in=keys) & (Q(ends_on=None) | Q(ends_on__gte=since))
-    rows = _BY_LOGIN.filter(hers).union(_AS_STAFF.filter(hers), _AS_MEMBER.filter(then), _IN_OFFICE.filter(then))
+    rows = _BY_LOGIN.filter(of_people).union(
+        _AS_STAFF.filter(of_people), _AS_MEMBER.filter(then), _IN_OFFICE.filter(then)
+    )
     return {str(unit) for (unit,) in rows}
 
 

@@ -18,7 +18,7 @@ from django.utils import timezone
 from django.utils.cache import patch_vary_headers
 from django.utils.crypto import constant_time_compare
 from django_otp import DEVICE_ID_SESSION_KEY
-from django_otp import login as remember_factor
+from django_otp import login as otp_login
 
 from mulin.core.access import tokens
 from mulin.core.access.models import Login, SecondFactor
@@ -65,7 +65,7 @@ def start_session(request: HttpRequest, login: Login, *, how: str, factor: Secon
     request.session.flush()
     auth.login(request, login, backend=BACKEND)
     if factor is not None:
-        remember_factor(request, factor)
+        otp_login(request, factor)
     request.session[HOW] = how
     request.session.set_expiry(int(get_session_time_limits(login.kind)[0].total_seconds()))
 

@@ -97,8 +97,11 @@ def _find_default_assignee(verb: str, place: str, posts: Sequence[_HeldRole], vi
 def _find_grid_worker(verb: str, place: str, worker: str, posts: Sequence[_HeldRole]) -> str:
     """Return the stand-in of a grid's worker, or else the worker, if permitted there today; otherwise ""."""
     able = [post for post in posts if place.startswith(post.path) and (not verb or verb in post.verbs)]
-    hers = {post.since for post in able if post.login == _normalize_login_ref(worker)}
-    return next((post.login for post in able if post.stands_for in hers), _normalize_login_ref(worker) if hers else "")
+    worker_posts = {post.since for post in able if post.login == _normalize_login_ref(worker)}
+    return next(
+        (post.login for post in able if post.stands_for in worker_posts),
+        _normalize_login_ref(worker) if worker_posts else "",
+    )
 
 
 def find_task_assignees(tasks: Sequence[Task], viewer: Viewer, today: date) -> dict[str, Assignee]:

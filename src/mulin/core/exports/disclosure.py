@@ -25,7 +25,8 @@ class Disclosure:
     """A declaration of the people an export names, the data it shows of them, and its purpose.
 
     `people` are uuids, read once and only if the export is delivered; None stands for somebody who is not registered.
-    `field` is a key of `core.access.actor_names.get_access_log_field_labels`. `purpose` is a set phrase, marked with `gettext_noop`.
+    `field` is a key of `core.access.actor_names.get_access_log_field_labels`. `purpose` is a set phrase, marked
+    with `gettext_noop`.
     """
 
     people: Iterable[UUID | None]

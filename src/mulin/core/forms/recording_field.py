@@ -46,7 +46,7 @@ class RecordingInput(forms.FileInput):
 
 
 class RecordingField(forms.FileField):
-    """A form field for an optional audio recording, cleaned to a `Sound`."""
+    """A form field for an optional audio recording, cleaned to a `ValidatedRecording`."""
 
     widget = RecordingInput
 

@@ -66,7 +66,7 @@ def create_group(
         raise taken
     try:
         with transaction.atomic():
-            NAMES.changed()
+            NAMES.invalidate_cache()
             return Group.objects.create(
                 key=short,
                 kind=kind,
@@ -113,7 +113,7 @@ def update_group(
         row.name_en = collapse_whitespace(name_en)[:LONGEST_ENGLISH]
         row.phone, row.hours = collapse_whitespace(phone)[:40], collapse_whitespace(hours)[:80]
         row.answers = row.answers if answers is None else answers
-        NAMES.changed()
+        NAMES.invalidate_cache()
         row.save(update_fields=["name", "name_key", "name_en", "phone", "hours", "answers"])
     return row
 

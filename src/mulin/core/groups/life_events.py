@@ -42,7 +42,7 @@ def build_office_vacancy_key(group: Group, title: str) -> str:
 def _list_active_offices(now: datetime) -> QuerySet[Office]:
     """Return the offices that can still be ended.
 
-    An office lasts at least until the day after its first; `in_office` leaves a departed holder out sooner.
+    An office lasts at least until the day after its first; `filter_offices_held_on` omits a departed holder sooner.
     """
     today = to_local_date(now)
     rows = Office.objects.filter(Q(ends_on=None) | Q(ends_on__gte=today))

@@ -86,11 +86,11 @@ def list_groups_managed_by(viewer: Viewer, today: date) -> QuerySet[Group]:
     telephone number. An office does not count once its holder has moved away or died, even if nobody has
     ended it.
     """
-    hers = Q(uuid__in=viewer.groups)
+    managed = Q(uuid__in=viewer.groups)
     if viewer.person:
         offices = Office.objects.filter(person__uuid=viewer.person, person__left_on=None)
-        hers |= Q(pk__in=filter_offices_held_on(offices, today).values("group"))
-    return Group.objects.filter(hers).filter(Q(ended_on=None) | Q(ended_on__gt=today))
+        managed |= Q(pk__in=filter_offices_held_on(offices, today).values("group"))
+    return Group.objects.filter(managed).filter(Q(ended_on=None) | Q(ended_on__gt=today))
 
 
 def may_manage_group(viewer: Viewer, group: Group, today: date) -> bool:

@@ -21,7 +21,7 @@ def delete_unused_groups(*, groups: Sequence[Group], by: Viewer, now: datetime) 
     with transaction.atomic():
         stay = find_referenced_rows(groups)
         Group.objects.filter(pk__in=[group.pk for group in groups if group.pk not in stay]).delete()
-        NAMES.changed()
+        NAMES.invalidate_cache()
     return stay
 
 

@@ -77,6 +77,6 @@ class NameTranslator:
             cache.set(self.key, known, NAME_CACHE_SECONDS)
         return known.get(name, name)
 
-    def changed(self) -> None:
+    def invalidate_cache(self) -> None:
         """Drop the cached translations when the transaction commits."""
         transaction.on_commit(lambda: shared_cache.drop_cached_value(self.key))

@@ -99,7 +99,7 @@ def _find_complementary_suppressions(sizes: dict[str, int], hidden: set[str]) ->
 
 
 class IndicatorHistory:
-    """The stored values of some indicators up to a month; without `list_monthly_counts`, only this year's and last year's."""
+    """The stored values of some indicators up to a month; without `series`, only this year's and last year's."""
 
     def __init__(self, month: date, wanted: Collection[IndicatorDefinition], *, series: bool = False) -> None:
         self.month = month

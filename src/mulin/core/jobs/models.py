@@ -22,10 +22,10 @@ class State(models.TextChoices):
 class Job(models.Model):
     """A background job, run by a worker outside any request.
 
-    `facts`, `cursor` and `told` are canonical JSON of ids and figures, never names or words (`plain.write`). `holder`
-    is a random mark of the worker that has it, `lease_until` when others may take it. `failures` counts what was
-    raised, `lost` how often a worker vanished since the last finished step; `failure` is a refusal's sentence or the
-    class of an exception, never its text.
+    `facts`, `cursor` and `told` are canonical JSON of ids and figures, never names or words (`jobs.payloads`).
+    `holder` is a random mark of the worker that has it, `lease_until` when others may take it. `failures` counts what
+    was raised, `lost` how often a worker vanished since the last finished step; `failure` is a refusal's sentence or
+    the class of an exception, never its text.
     """
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4, editable=False)

@@ -111,10 +111,18 @@ def blank_mp4_metadata(file: IO[bytes]) -> None:
 def parse_range_header(size: int, header: str) -> range | None:
     """Return the bytes a Range header requests: empty if beyond the end, None if the header is to be ignored.
 
-    >>> parse_range_header(100, "bytes=10-19"), parse_range_header(100, "bytes=90-"), parse_range_header(100, "bytes=-5")
-    (range(10, 20), range(90, 100), range(95, 100))
-    >>> len(parse_range_header(100, "bytes=100-")), parse_range_header(100, "bytes=9-3"), parse_range_header(100, "lines=1-2")
-    (0, None, None)
+    >>> parse_range_header(100, "bytes=10-19")
+    range(10, 20)
+    >>> parse_range_header(100, "bytes=90-")
+    range(90, 100)
+    >>> parse_range_header(100, "bytes=-5")
+    range(95, 100)
+    >>> len(parse_range_header(100, "bytes=100-"))
+    0
+    >>> parse_range_header(100, "bytes=9-3") is None
+    True
+    >>> parse_range_header(100, "lines=1-2") is None
+    True
     """
     found = re.fullmatch(r"bytes=([0-9]{0,18})-([0-9]{0,18})", header.strip())
     if not found or not any(found.groups()):

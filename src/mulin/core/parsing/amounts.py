@@ -35,8 +35,14 @@ def _strip_unit(text: str, unit: str) -> str:
 def parse_amount(text: str, unit: str = "") -> int:
     """Parse an exact, positive amount into hundredths; without a `unit` the amount is in yuan.
 
-    >>> parse_amount("8,000元"), parse_amount("１.２万"), parse_amount("四千六百"), parse_amount("35.5 平方米", "平方米")
-    (800000, 1200000, 460000, 3550)
+    >>> parse_amount("8,000元")
+    800000
+    >>> parse_amount("１.２万")
+    1200000
+    >>> parse_amount("四千六百")
+    460000
+    >>> parse_amount("35.5 平方米", "平方米")
+    3550
     """
     read = parsing.parse_counted_quantity(text, unit) if unit else parsing.parse_money(text)
     if not read.hundredths or read.rounded or (unit and _THOUSANDS.search(_strip_unit(text, unit))):

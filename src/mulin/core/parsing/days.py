@@ -135,8 +135,14 @@ def parse_typed_date(text: str) -> date:
 
     Examples
     --------
-    >>> [parse_typed_date(text).isoformat() for text in ("2024.3.5", "20240305", "2024年3月5日 星期二", "二〇二四年三月五日")]
-    ['2024-03-05', '2024-03-05', '2024-03-05', '2024-03-05']
+    >>> parse_typed_date("2024.3.5").isoformat()
+    '2024-03-05'
+    >>> parse_typed_date("20240305").isoformat()
+    '2024-03-05'
+    >>> parse_typed_date("2024年3月5日 星期二").isoformat()
+    '2024-03-05'
+    >>> parse_typed_date("二〇二四年三月五日").isoformat()
+    '2024-03-05'
     """
     begun, rest = _parse_leading_date(text)
     found = _parse_time_and_zone(rest) if rest else None

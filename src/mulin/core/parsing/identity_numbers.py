@@ -106,8 +106,10 @@ def matches_masked_number(masked: str, number: str) -> bool:
 
     Examples
     --------
-    >>> matches_masked_number("990101****0124", "990101193503080124"), matches_masked_number("990101********0125", "990101193503080124")
-    (True, False)
+    >>> matches_masked_number("990101****0124", "990101193503080124")
+    True
+    >>> matches_masked_number("990101********0125", "990101193503080124")
+    False
     """
     shown = re.split(r"[*#●•?]+|X{2,}", normalise_identity_number(masked))
     return 1 < len(shown) <= LENGTH // 2 and bool(re.fullmatch(".+".join(map(re.escape, shown)), number))

@@ -100,8 +100,14 @@ def _parse_decimal(written: str) -> Fraction | None:
 def convert_chinese_numerals(text: str) -> str:
     """Replace the Chinese numerals in a text by digits, leaving approximations such as 二三十 unchanged.
 
-    >>> convert_chinese_numerals("二〇二六年十一月三日"), convert_chinese_numerals("三幢二零一"), convert_chinese_numerals("一千零二十"), convert_chinese_numerals("一百二")
-    ('2026年11月3日', '3幢201', '1020', '120')
+    >>> convert_chinese_numerals("二〇二六年十一月三日")
+    '2026年11月3日'
+    >>> convert_chinese_numerals("三幢二零一")
+    '3幢201'
+    >>> convert_chinese_numerals("一千零二十")
+    '1020'
+    >>> convert_chinese_numerals("一百二")
+    '120'
     """
     return _IN_TEXT.sub(lambda found: _numeral_to_digits(found[0]), text.translate(_TENS))
 

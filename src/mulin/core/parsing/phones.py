@@ -32,8 +32,12 @@ def clean_phone_number(text: str, stored: Container[str] = ()) -> str:
 
     Examples
     --------
-    >>> clean_phone_number("０５７１－88 00 12 34"), clean_phone_number("138.0000.1234。"), clean_phone_number("0571-88001234 分机 801")
-    ('0571-88 00 12 34', '138-0000-1234', '0571-88001234转801')
+    >>> clean_phone_number("０５７１－88 00 12 34")
+    '0571-88 00 12 34'
+    >>> clean_phone_number("138.0000.1234。")
+    '138-0000-1234'
+    >>> clean_phone_number("0571-88001234 分机 801")
+    '0571-88001234转801'
 
     """
     if _MOBILE.fullmatch(text) or text in stored:
@@ -109,8 +113,12 @@ def looks_like_phone_number(text: str) -> bool:
 def parse_phone_search(text: str) -> str:
     """Return the digits of a telephone number typed as a search, or "" if the text is no such number.
 
-    >>> parse_phone_search("+86 138 0000 1234"), parse_phone_search("１３８－００００－１２３４"), parse_phone_search("86 138.0000.1234")
-    ('13800001234', '13800001234', '13800001234')
+    >>> parse_phone_search("+86 138 0000 1234")
+    '13800001234'
+    >>> parse_phone_search("１３８－００００－１２３４")
+    '13800001234'
+    >>> parse_phone_search("86 138.0000.1234")
+    '13800001234'
     >>> parse_phone_search("王桂芳"), parse_phone_search("3-201"), parse_phone_search("0571-88001234转801")
     ('', '', '057188001234')
     """

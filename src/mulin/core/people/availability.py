@@ -1,6 +1,7 @@
 """The registry of arranged visits of all apps, which prevents booking a helper twice.
 
-An app that arranges help registers its part in `AppConfig.ready`, and asks `require_helpers_available` before it arranges more.
+An app that arranges help registers its part in `AppConfig.ready`, and calls `require_helpers_available` before it
+arranges more.
 """
 
 from __future__ import annotations

@@ -55,8 +55,12 @@ class ConsentFacts:
 def may_be_under_14(birth_year: int | None, day: date, birth_date: date | None = None) -> bool:
     """Return whether a person may be under 14; without a birth date, all of the 14th birthday's year counts.
 
-    >>> may_be_under_14(2012, date(2026, 12, 31)), may_be_under_14(2011, date(2026, 1, 1)), may_be_under_14(None, date(2026, 1, 1))
-    (True, False, False)
+    >>> may_be_under_14(2012, date(2026, 12, 31))
+    True
+    >>> may_be_under_14(2011, date(2026, 1, 1))
+    False
+    >>> may_be_under_14(None, date(2026, 1, 1))
+    False
     """
     if birth_date:
         return birth_date > compute_latest_birth_date(CONSENT_AGE, day)

@@ -51,16 +51,16 @@ def log_data_handover(
 
 def list_data_handovers(person: Person) -> QuerySet[Handover]:
     """Return the handovers of data to other bodies that included a person, newest first."""
-    hers = HandoverSubject.objects.filter(person=person).values("handover")
-    return Handover.objects.filter(pk__in=hers).order_by("-made_at", "-pk")
+    including_person = HandoverSubject.objects.filter(person=person).values("handover")
+    return Handover.objects.filter(pk__in=including_person).order_by("-made_at", "-pk")
 
 
 def list_own_handovers(viewer: Viewer) -> QuerySet[Handover]:
     """Return the handovers of data to other bodies that included the signed-in resident."""
     if not viewer.person:
         return Handover.objects.none()
-    hers = HandoverSubject.objects.filter(person__uuid=viewer.person).values("handover")
-    return Handover.objects.filter(pk__in=hers).order_by("-made_at", "-pk")
+    including_person = HandoverSubject.objects.filter(person__uuid=viewer.person).values("handover")
+    return Handover.objects.filter(pk__in=including_person).order_by("-made_at", "-pk")
 
 
 def describe_handover(row: Handover) -> str:

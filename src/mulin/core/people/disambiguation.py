@@ -15,7 +15,7 @@ from mulin.core.refusals import Refusal
 
 MOST = 8  # who could be meant, as many as one sees at a glance
 NEW = "new"
-LONGEST_ANSWER = 250  # `another` with the longest name and door
+LONGEST_ANSWER = 250  # "none of them" with the longest name and door
 
 
 def build_none_of_them_answer(name: str, door: str = "") -> str:

@@ -33,10 +33,10 @@ def erase_person(*, person: Person, by: Viewer, now: datetime) -> list[AppErasur
     """
     with transaction.atomic():
         row = Person.records.select_for_update().get(pk=person.pk)
-        hers = personal_data.list_records_of_person(row)
+        person_records = personal_data.list_records_of_person(row)
         done = [
             AppErasureResult(
-                part, personal_data.sum_erasure_results(part.erase(one, by, now) for one in reversed(hers))
+                part, personal_data.sum_erasure_results(part.erase(one, by, now) for one in reversed(person_records))
             )
             for part in sorted(personal_data.list_personal_data_stores(), key=lambda p: p.rank)
         ]

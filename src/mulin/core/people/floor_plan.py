@@ -31,7 +31,7 @@ def arrange_doors_by_floor(codes: Iterable[str], *, has_floors: bool) -> tuple[l
     taken for house numbers too.
 
     >>> arrange_doors_by_floor(["101", "102", "202", "门卫"], has_floors=True)
-    ([Wing(units=[('', 2)], floors=[(2, ['', '202']), (1, ['101', '102'])])], ['门卫'])
+    ([FloorPlanWing(units=[('', 2)], floors=[(2, ['', '202']), (1, ['101', '102'])])], ['门卫'])
     >>> arrange_doors_by_floor(["101", "9", "10"], has_floors=True)
     ([], ['9', '10', '101'])
     """

@@ -138,7 +138,7 @@ class DataRequestForm(forms.Form):
         self.fields["kind"].initial = kind
         self.fields["delegate"].choices = [("", _("本人")), *delegates]  # type: ignore[attr-defined]
 
-    def wrong(self) -> Correction | None:
+    def build_correction(self) -> Correction | None:
         """Return None: only the correction forms describe a correction."""
         return None
 
@@ -152,7 +152,7 @@ class CorrectionFieldsForm(forms.Form):
         label=_("应该是"), max_length=300, help_text=_("出生年份写四位数字；住址像 3-201 这样写")
     )
 
-    def wrong(self) -> Correction | None:
+    def build_correction(self) -> Correction | None:
         """Return the requested correction from the cleaned data."""
         data = self.cleaned_data
         return Correction(data["field"], data["wrong_text"], data["right_text"])

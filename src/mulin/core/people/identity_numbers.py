@@ -36,7 +36,7 @@ def read_identity_numbers(
 def find_people_by_identity_numbers(numbers: Iterable[str], *, viewer: Viewer) -> dict[str, list[int]]:
     """Return, for each identity number, the primary keys of the viewer's residents who have it.
 
-    Numbers are in the form that `read_identity_number` returns. People who have left are found too.
+    Numbers are in the form that `parse_identity_number` returns. People who have left are found too.
     Nothing is decrypted or logged: the caller logs what it goes on to show.
     """
     keys = encryption.list_encryption_keys()

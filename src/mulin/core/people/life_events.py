@@ -26,7 +26,7 @@ class OnDeparture(Enum):
     """The effect on a row when its person moves away or dies."""
 
     STAYS = auto()  # it is history, or somebody has to decide about it
-    RESTS = auto()  # it is kept, and whatever reads it leaves her out
+    RESTS = auto()  # it is kept, and its queries leave the departed person out
     ENDS = auto()
 
 

@@ -4,7 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from mulin.core.people.matching import ImportedListIndex, PersonInRow, RegisteredPerson, get_door_path, list_lookup_keys
+from mulin.core.people.match_rows import (
+    ImportedListIndex,
+    PersonInRow,
+    RegisteredPerson,
+    get_door_path,
+    list_lookup_keys,
+)
 
 
 class CandidateIndex:

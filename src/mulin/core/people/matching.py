@@ -7,47 +7,21 @@ anybody. Where two answers are possible, the result is a question for the user.
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from enum import StrEnum
 from typing import NamedTuple
 
+from mulin.core.people.match_rows import (
+    EMPTY_LIST_INDEX,
+    ImportedListIndex,
+    PersonInRow,
+    RegisteredPerson,
+    compare_values,
+    get_door_path,
+    is_row_number,
+)
 from mulin.core.places.queries import get_community_path
-
-
-class PersonInRow(NamedTuple):
-    """A person as described by one row of an imported list.
-
-    Names are normalised, telephones are digits only, and missing values are empty. `path` is the door, or
-    the building or community if no door is given. `number` begins with the list it belongs to: `BG/GH/#A001`.
-    `same` is the user's answer to an earlier question: whether this is the person who was asked about.
-    `shared_phone` means that so many people have the telephone, as in a care home, that it identifies nobody.
-    """
-
-    name: str
-    path: str
-    year: int | None = None
-    phone: str = ""
-    number: str = ""
-    same: bool | None = None
-    shared_phone: bool = False
-
-
-class RegisteredPerson(NamedTuple):
-    """A registered person's values, normalised like `PersonInRow`; `since` is the year of registration.
-
-    A person whose two records were merged appears twice, with one `pk`.
-    """
-
-    pk: int
-    name: str
-    path: str
-    year: int | None = None
-    phone: str = ""
-    number: str = ""
-    left: bool = False
-    since: int = 9999
 
 
 class MatchDoubt(StrEnum):
@@ -58,7 +32,7 @@ class MatchDoubt(StrEnum):
     PHONE = "phone"  # the same name with another telephone
     YEAR = "year"  # another year of birth
     RENAMED = "renamed"  # another name, and the rest agrees
-    NUMBER = "number"  # her number belongs to another name
+    NUMBER = "number"  # the row's number belongs to another name
     LEFT = "left"  # registered as gone
     ELSEWHERE = "elsewhere"  # registered in another community
     UNASKED = "unasked"  # answered with "not the same", but the row fits somebody who was not asked about
@@ -71,74 +45,6 @@ class MatchResult:
     person: RegisteredPerson | None = None
     ask: tuple[RegisteredPerson, ...] = ()
     why: MatchDoubt | None = None
-
-
-class ImportedListIndex:
-    """An index of all rows of an imported list, used to tell namesakes apart.
-
-    A person who has a row with their own door or telephone is not meant by another row. `names` holds each
-    name prefixed with the path of its community. `bare` marks a list with neither doors nor birth years.
-    """
-
-    def __init__(self, names: Iterable[str] = (), *, bare: bool = False) -> None:
-        self.names, self.bare = frozenset(names), bare
-        self._rows = Counter[PersonInRow]()
-        self._of: dict[str, set[PersonInRow]] = defaultdict(set)
-        self._years: dict[tuple[str, str], set[int | None]] = defaultdict(set)
-        self._phones: dict[tuple[str, str], set[str]] = defaultdict(set)
-
-    def add(self, said: PersonInRow) -> None:
-        """Add a row to the index; needed only for a name that occurs more than once in a community."""
-        told = _strip_row_number(said)
-        self._rows[told] += 1
-        self._of[list_lookup_keys(said)[0]].add(told)
-        for fact in (get_door_path(said.path), said.phone):
-            if fact:
-                self._years[said.name, fact].add(said.year)
-        if get_door_path(said.path) and said.phone:
-            self._phones[said.name, said.path].add(said.phone)
-
-    def is_only_row_of_name(self, said: PersonInRow) -> bool:
-        """Return whether no other row with this name gives different values."""
-        return len(self._of.get(list_lookup_keys(said)[0], ())) < 2
-
-    def is_repeated_row(self, said: PersonInRow) -> bool:
-        """Return whether another row is identical: the same person twice, or two it cannot tell apart."""
-        return self._rows[_strip_row_number(said)] > 1
-
-    def has_namesake_of_other_year(self, said: PersonInRow) -> bool:
-        """Return whether a namesake with another birth year shares this row's door or telephone."""
-        return any(
-            len(self._years.get((said.name, fact), ())) > 1 for fact in (get_door_path(said.path), said.phone) if fact
-        )
-
-    def has_namesake_at_door(self, said: PersonInRow) -> bool:
-        """Return whether a namesake with another telephone shares this row's door."""
-        return len(self._phones.get((said.name, get_door_path(said.path)), ())) > 1
-
-    def has_name(self, one: RegisteredPerson) -> bool:
-        """Return whether the list has a row with this person's name in the same community."""
-        return get_community_path(one.path) + one.name in self.names
-
-    def has_other_row_for(self, one: RegisteredPerson, said: PersonInRow) -> bool:
-        """Return whether a row other than this one describes the registered person."""
-        if one.name != said.name:
-            return self.has_name(one)
-        other_year = _compare_values(said.year, one.year) < 0
-        return any(
-            (other_year or _compare_values(fact, mine) < 0)
-            and any(_compare_values(year, one.year) >= 0 for year in years)
-            for fact, mine in ((get_door_path(one.path), get_door_path(said.path)), (one.phone, said.phone))
-            if (years := self._years.get((one.name, fact)))
-        )
-
-
-def _strip_row_number(said: PersonInRow) -> PersonInRow:
-    number = said.number and not is_row_number(said.number) and said.number
-    return said._replace(number=number or "", same=None)
-
-
-EMPTY_LIST_INDEX = ImportedListIndex()
 
 
 class _FieldAgreement(NamedTuple):
@@ -165,7 +71,7 @@ def match_row_to_person(
     said
         The row.
     known
-        Registered people who may be meant: those whom `candidates.Candidates` finds for the row.
+        Registered people who may be meant: those whom `match_candidates.CandidateIndex` finds for the row.
     listed
         The whole list.
 
@@ -177,7 +83,7 @@ def match_row_to_person(
     >>> str(match_row_to_person(PersonInRow("王桂芳", "BG/GH/4/101/", 1944), [wang]).why)
     'moved'
     >>> match_row_to_person(PersonInRow("李建国", "BG/GH/3/201/", 1951), [wang])
-    Answer(person=None, ask=(), why=None)
+    MatchResult(person=None, ask=(), why=None)
 
     """
     return (
@@ -198,12 +104,12 @@ def _match_rejected_row(said: PersonInRow, known: list[RegisteredPerson], listed
         return answer
     plain = said._replace(same=None)
     asked = {one.pk for one in _match_against_candidates(plain, known, listed).ask}
-    she = _match_against_candidates(plain, [one for one in known if one.pk not in asked], listed).person
-    if she is None or she.pk < 0:
+    unasked = _match_against_candidates(plain, [one for one in known if one.pk not in asked], listed).person
+    if unasked is None or unasked.pk < 0:
         return MatchResult()
-    facts = _compare_fields(said, she)
+    facts = _compare_fields(said, unasked)
     return (
-        MatchResult(ask=(she,), why=MatchDoubt.UNASKED)
+        MatchResult(ask=(unasked,), why=MatchDoubt.UNASKED)
         if facts.phone > 0 or min(facts.door, facts.year) > 0
         else MatchResult()
     )
@@ -216,7 +122,7 @@ def _match_against_candidates(
     likely: list[_ScoredCandidate] = []
     asked: list[_ScoredCandidate] = []
     for one in known:
-        if one.name != said.name and _compare_values(said.year, one.year) < 0:
+        if one.name != said.name and compare_values(said.year, one.year) < 0:
             continue  # somebody else of the household
         facts = _compare_fields(said, one)
         verdict = _judge_candidate(said, one, facts, listed)
@@ -276,11 +182,11 @@ def _judge_candidate(
     """Judge whether a registered person is the one in a row, taking the list's other rows into account."""
     verdict = _judge_namesake(said, one, facts) if one.name == said.name else _judge_other_name(said, one, facts)
     if verdict is True:
-        if facts.weight <= 0 and listed.has_other_row_for(one, said):  # her door here, her telephone in another row
+        if facts.weight <= 0 and listed.has_other_row_for(one, said):  # door here, telephone in another row
             return MatchDoubt.PHONE if facts.phone < 0 else MatchDoubt.MOVED
         either = listed.has_namesake_of_other_year(said) or (facts.phone <= 0 and listed.has_namesake_at_door(said))
         return MatchDoubt.SEVERAL if facts.year == 0 and either else True
-    came_back = verdict is MatchDoubt.LEFT and facts.phone > 0  # whoever has her name at her old door now is another
+    came_back = verdict is MatchDoubt.LEFT and facts.phone > 0  # a namesake now at the old door is somebody else
     if verdict is None or (listed.has_other_row_for(one, said) and not came_back):
         return None
     return False if verdict is MatchDoubt.PHONE and listed.bare else verdict
@@ -314,7 +220,7 @@ def _judge_namesake(said: PersonInRow, one: RegisteredPerson, facts: _FieldAgree
 def _judge_other_name(said: PersonInRow, one: RegisteredPerson, facts: _FieldAgreement) -> MatchDoubt | None:
     """Return why a person of another name may be meant (a typo, a new name, the same number), or None.
 
-    `candidates._likenesses` must let through everybody who is asked about here.
+    `match_candidates._list_similarity_keys` must let through everybody who is asked about here.
     """
     if facts.year < 0 or one.left or get_community_path(one.path) != get_community_path(said.path):
         return None
@@ -338,8 +244,14 @@ def is_institution(names: Collection[str]) -> bool:
 def are_names_similar(one: str, other: str) -> bool:
     """Return whether two names differ by one replaced or one added character.
 
-    >>> are_names_similar("王桂芳", "王桂英"), are_names_similar("王桂芳", "王芳"), are_names_similar("王桂芳", "李建国"), are_names_similar("王芳", "李芳芳")
-    (True, True, False, False)
+    >>> are_names_similar("王桂芳", "王桂英")
+    True
+    >>> are_names_similar("王桂芳", "王芳")
+    True
+    >>> are_names_similar("王桂芳", "李建国")
+    False
+    >>> are_names_similar("王芳", "李芳芳")
+    False
     """
     short, long = sorted((one, other), key=len)
     if len(long) == len(short):
@@ -347,42 +259,15 @@ def are_names_similar(one: str, other: str) -> bool:
     return len(long) == len(short) + 1 and any(long[:at] + long[at + 1 :] == short for at in range(len(long)))
 
 
-def is_row_number(number: str) -> bool:
-    """Return whether a list number is only a row counter, which the next list gives to somebody else.
-
-    >>> [is_row_number(number) for number in ("BG/GH/#17", "BG/GH/#A017", "BG/GH/#20230017")]
-    [True, False, False]
-    """
-    plain = number.rpartition("#")[2]
-    return len(plain) <= 5 and plain.isdecimal() and plain[0] != "0"
-
-
-def list_lookup_keys(one: PersonInRow | RegisteredPerson) -> list[str]:
-    """Return a person's index keys: community and name, phone and name, list number, and bare name if gone.
-
-    >>> list_lookup_keys(PersonInRow("王桂芳", "BG/GH/3/201/", phone="110"))
-    ['BG/GH/王桂芳', '110王桂芳', '王桂芳']
-    """
-    anywhere = one.name if isinstance(one, PersonInRow) or one.left else ""
-    here, by_phone = get_community_path(one.path) + one.name, one.phone and one.phone + one.name
-    return list(filter(None, (here, by_phone, one.number, anywhere)))
-
-
 def _compare_fields(said: PersonInRow, one: RegisteredPerson) -> _FieldAgreement:
-    born = one.year or (-1 if said.year and said.year > one.since else None)  # nobody is born after her registration
+    born = one.year or (-1 if said.year and said.year > one.since else None)  # nobody is born after being registered
     same_list = said.number.partition("#")[0] == one.number.partition("#")[0]
     return _FieldAgreement(
-        year=_compare_values(said.year, born),
+        year=compare_values(said.year, born),
         door=_compare_doors(said.path, one.path),
-        phone=_compare_values(said.phone, one.phone),
-        number=max(_compare_values(said.number, one.number), -1 if same_list and not is_row_number(said.number) else 0),
+        phone=compare_values(said.phone, one.phone),
+        number=max(compare_values(said.number, one.number), -1 if same_list and not is_row_number(said.number) else 0),
     )
-
-
-def _compare_values(one: object, other: object) -> int:
-    if not one or not other:
-        return 0
-    return 1 if one == other else -1
 
 
 def _compare_doors(one: str, other: str) -> int:
@@ -390,11 +275,6 @@ def _compare_doors(one: str, other: str) -> int:
     if one == other:
         return 1 if get_door_path(one) else 0
     return 0 if one.startswith(other) or other.startswith(one) else -1
-
-
-def get_door_path(path: str) -> str:
-    """Return the path if it names a door or building, and "" if it names a whole community."""
-    return path if get_community_path(path) != path else ""
 
 
 def _matches_every_given_field(said: PersonInRow, one: RegisteredPerson) -> bool:
@@ -409,5 +289,5 @@ def _is_certain_match(said: PersonInRow, one: RegisteredPerson) -> bool:
     return (
         here
         and one.name == said.name
-        and min(_compare_values(said.year, one.year), _compare_values(said.phone, one.phone)) > 0
+        and min(compare_values(said.year, one.year), compare_values(said.phone, one.phone)) > 0
     )

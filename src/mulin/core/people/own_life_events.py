@@ -38,8 +38,8 @@ def _list_active_delegations(now: datetime) -> QuerySet[Delegation]:
 
 def _end_delegations(work: DepartureContext) -> None:
     # A principal who only moved away may still send a delegate to the counter; a death ends that too.
-    hers = Q(delegate=work.person) | (Q(principal=work.person) if work.died else Q(pk__in=[]))
-    for row in _list_active_delegations(work.now).filter(hers).select_related("principal").order_by("pk"):
+    affected = Q(delegate=work.person) | (Q(principal=work.person) if work.died else Q(pk__in=[]))
+    for row in _list_active_delegations(work.now).filter(affected).select_related("principal").order_by("pk"):
         # A yes that the proxy gave counts only if the delegation covered its day.
         given = Consent.objects.filter(person=row.principal, given_by=row.delegate_id).aggregate(at=Max("given_at"))
         last = max(

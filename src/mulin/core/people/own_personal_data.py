@@ -19,7 +19,7 @@ from mulin.core.records import sealed_texts
 from mulin.core.records.models import Sealed
 from mulin.core.records.writing import write_to_register
 
-LAST = 100  # the rank of the person herself
+LAST = 100  # the rank of the person's own record
 ENDED = ("people.Departure", "people.Vacancy")
 
 

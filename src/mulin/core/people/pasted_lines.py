@@ -28,7 +28,7 @@ _SURNAME = re.compile(rf"[老小阿](.)|(.){_TITLE}")
 _LIKE_A_NAME = re.compile(r"[一-鿿]{2,3}|.*[·•].*")
 _ELSEWHERE = re.compile("小区|[苑村]|花园|外地|隔壁|邻居|朋友|同事|亲戚")
 _OF_MEN, _OF_WOMEN = "爷|叔|伯|公|哥|先生", "姨|妈|姐|奶|婆|婶|女士"
-# 小何 with her door and telephone is as likely her son; without a recorded sex, 何叔叔 or 何阿姨 may be a relative.
+# 小何 with a resident's door and phone may be a son; without a recorded sex, 何叔叔 or 何阿姨 may be a relative.
 _NOT_FOR = {
     Sex.FEMALE.value: re.compile(f"(?:{_OF_MEN})$|^小"),
     Sex.MALE.value: re.compile(f"(?:{_OF_WOMEN})$|^小"),

@@ -187,7 +187,7 @@ def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped:
     unknown = [at for at, key in enumerate(keys) if key not in earlier]
     found = match_signups_to_residents([read.entries[at].party for at in unknown], target.place_path, viewer)
     matches = dict(zip(unknown, found, strict=True))
-    for at in unknown:  # whoever edited her line keeps her place
+    for at in unknown:  # an edited line keeps its place on the list
         if old := next((key for key in gone if _is_unchanged(parties[key], read.entries[at], matches[at])), None):
             gone.remove(old)
             keys[at] = old

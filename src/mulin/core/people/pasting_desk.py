@@ -134,7 +134,7 @@ def _list_skipped(mark: str) -> set[str]:
 def _remember_skipped(request: Request, form: SignUpListForm) -> None:
     """Keep the worker's 不加入, so that the grown list neither asks again nor adds the line.
 
-    The first line of somebody who excused herself further down counts as left out too.
+    The first line of somebody who withdrew further down counts as left out too.
     """
     mark, now = _build_mark(request), timezone.now()
     answers = [(line, form.cleaned_data[who.name]) for line, (who, _size) in form.list_rows()]

@@ -151,8 +151,8 @@ def build_part(holding: PersonalDataStore, records: Iterable[Person]) -> DataCop
 
 def collect_personal_data(person: Person) -> list[DataCopySection]:
     """Return all data held about a person, in sections; empty sections are left out."""
-    hers = list_records_of_person(person)
-    parts = [build_part(holding, hers) for holding in list_personal_data_stores()]
+    person_records = list_records_of_person(person)
+    parts = [build_part(holding, person_records) for holding in list_personal_data_stores()]
     return [part for part in parts if part.rows]
 
 
@@ -167,8 +167,13 @@ class ErasurePreview:
 
 def preview_person_erasure(person: Person) -> list[ErasurePreview]:
     """Return what an erasure would do in each store that holds data on a person, checked in one query."""
-    hers = list_records_of_person(person)
-    fates = [(holding, fate) for holding in list_personal_data_stores() for one in hers for fate in holding.fates(one)]
+    person_records = list_records_of_person(person)
+    fates = [
+        (holding, fate)
+        for holding in list_personal_data_stores()
+        for one in person_records
+        for fate in holding.fates(one)
+    ]
     asked = {f"fate_{n}": Exists(fate.rows) for n, (_, fate) in enumerate(fates) if isinstance(fate.rows, QuerySet)}
     answers: Mapping[str, Any] = Person.with_guests.filter(pk=person.pk).values(**asked).get()
     found: dict[str, list[ErasureOutcome]] = {}

@@ -138,10 +138,10 @@ class VacancyPolicy:
     VERBS = ("people.edit", "access.manage")
 
     def visible(self, rows: QuerySet[Vacancy], viewer: Viewer, purpose: str) -> QuerySet[Vacancy]:  # noqa: ARG002
-        hers = Q(pk__in=[])
+        permitted = Q(pk__in=[])
         for verb in self.VERBS:
-            hers |= Q(verb=verb) & viewer.build_scope_filter(verb)
-        return rows.filter(hers)
+            permitted |= Q(verb=verb) & viewer.build_scope_filter(verb)
+        return rows.filter(permitted)
 
     def may(self, viewer: Viewer, verb: str, row: Vacancy) -> bool:  # noqa: ARG002
         """Allow anybody who can see a vacancy to close it."""

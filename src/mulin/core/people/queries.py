@@ -215,8 +215,8 @@ def find_people_by_typed_name(text: str, viewer: Viewer) -> tuple[str, list[Pers
 
 def list_departed_by_name(name: str, viewer: Viewer) -> list[Person]:
     """Return up to two people with this name or card number who have moved away or died."""
-    hers = Q(name_key=build_name_key(name)) | Q(pk=people_search.find_card_holder(name))
-    rows = Person.objects.filter(hers, left_on__isnull=False).exclude(name_key="")
+    name_or_card = Q(name_key=build_name_key(name)) | Q(pk=people_search.find_card_holder(name))
+    rows = Person.objects.filter(name_or_card, left_on__isnull=False).exclude(name_key="")
     return list(gate.filter_visible(rows, viewer, "search").order_by("pk")[:2])
 
 

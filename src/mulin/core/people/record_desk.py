@@ -235,7 +235,7 @@ def reveal_phone_number(request: Request, uuid: UUID) -> HttpResponse:
     is_elsewhere = back.startswith("/") and url_has_allowed_host_and_scheme(back, None) and not back.startswith(url)
     with refusal_as_message(request, messages.WARNING):
         number = reveal_phone(person, request.viewer, timezone.now())
-        # Another resident's number was shown by a POST; the way back leads to her record.
+        # Another resident's number was shown by a POST; the way back leads to that record.
         return render_person_record(
             request,
             person,

@@ -22,7 +22,7 @@ from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Link
 
 PURPOSE = gettext_noop("查看居民档案")
-HANDOVERS = 20  # the newest; her copy has all
+HANDOVERS = 20  # the newest; the resident's data copy has all
 
 
 @dataclass(frozen=True)

@@ -66,9 +66,9 @@ def _resolve_sensitive_merge_conflicts(work: MergeContext) -> None:
     if len(numbers) > 1:
         require(None not in numbers, _("两份登记都有身份证号，但密钥不对，没法比对。请先重新登记或删除读不出的号码。"))
         require(len(set(numbers)) == 1, _("两份登记的身份证号不同，是两个人，不能合并。如果号码登记错了，请先改正。"))
-    hers = {mark.kind: mark for mark in work.kept.marks.filter(ends_on=None)}
-    for mark in work.other.marks.filter(ends_on=None, kind__in=hers).order_by("pk"):
-        kept = hers[mark.kind]
+    kept_marks = {mark.kind: mark for mark in work.kept.marks.filter(ends_on=None)}
+    for mark in work.other.marks.filter(ends_on=None, kind__in=kept_marks).order_by("pk"):
+        kept = kept_marks[mark.kind]
         row = Mark.objects.filter(pk=kept.pk)
         later = mark.checked_on > kept.checked_on
         if later:

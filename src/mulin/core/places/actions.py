@@ -126,7 +126,7 @@ def _create_place(
         with transaction.atomic():
             if kind in queries.COMMUNITIES and Place.objects.filter(kind__in=queries.COMMUNITIES, code=short).exists():
                 raise Refusal(_("代号 %(code)s 已经有别的社区在用。") % {"code": short})
-            queries.NAMES.changed()
+            queries.NAMES.invalidate_cache()
             if point[0] is not None:
                 walking_network.invalidate_walking_map()
             return Place.objects.create(
@@ -221,7 +221,7 @@ def rename_place(
         if estate is not None and held.kind == Kind.COMPOUND:
             held.estate = estate
         held.save(update_fields=["name", "name_key", "name_en", "phone", "estate"])
-        queries.NAMES.changed()
+        queries.NAMES.invalidate_cache()
         if held.kind in (Kind.STREET, *queries.COMMUNITIES):
             transaction.on_commit(queries.clear_community_cache)
     return held

@@ -181,8 +181,14 @@ def is_address_parsed_literally(text: str, *, dictated: bool = False) -> bool:
 
     >>> [is_address_parsed_literally(text) for text in ("3栋2单元201室", "六组1号", "三幢二零一", "3幢2单元")]
     [True, True, False, False]
-    >>> [is_address_parsed_literally(text, dictated=True) for text in ("三幢二零一", "3幢2楼201", "三幢二百一", "3幢2单元")]
-    [True, True, False, False]
+    >>> is_address_parsed_literally("三幢二零一", dictated=True)
+    True
+    >>> is_address_parsed_literally("3幢2楼201", dictated=True)
+    True
+    >>> is_address_parsed_literally("三幢二百一", dictated=True)
+    False
+    >>> is_address_parsed_literally("3幢2单元", dictated=True)
+    False
     """
     read = parse_address(text)
     if read is None or read.compound.endswith("楼"):  # 敬老楼202 is a door, but only the places know that
@@ -232,8 +238,12 @@ def matches_ancestor_names(written: str, names: Iterable[str]) -> bool:
 def extract_leading_address(text: str) -> str:
     """Return the address with which a note begins, as written or dictated, or "" if there is none.
 
-    >>> extract_leading_address("3-201 王奶奶 水管漏"), extract_leading_address("三幢二零一室，水管漏"), extract_leading_address("3-201王奶奶水管漏")
-    ('3-201', '三幢二零一室', '3-201')
+    >>> extract_leading_address("3-201 王奶奶 水管漏")
+    '3-201'
+    >>> extract_leading_address("三幢二零一室，水管漏")
+    '三幢二零一室'
+    >>> extract_leading_address("3-201王奶奶水管漏")
+    '3-201'
     >>> extract_leading_address("三楼的灯不亮"), extract_leading_address("")
     ('', '')
     """
@@ -247,8 +257,14 @@ def extract_leading_address(text: str) -> str:
 def translate_address_name(name: str) -> str:
     """Return the English form of a building's or door's name, leaving other names unchanged.
 
-    >>> translate_address_name("3幢"), translate_address_name("3幢2单元201"), translate_address_name("6组1号"), translate_address_name("门卫室")
-    ('Building 3', 'Building 3-2-201', 'Group 6-1', '门卫室')
+    >>> translate_address_name("3幢")
+    'Building 3'
+    >>> translate_address_name("3幢2单元201")
+    'Building 3-2-201'
+    >>> translate_address_name("6组1号")
+    'Group 6-1'
+    >>> translate_address_name("门卫室")
+    '门卫室'
     """
     found = _REGISTERED.fullmatch(name)
     if found is None:

@@ -34,8 +34,20 @@ _NUMBERED = re.compile(r"(?:网格)?第?0*(\d+)号?(?:网格)?")
 def normalize_grid_name(name: str) -> str:
     """Normalise a grid's name for comparing, so that 第一网格 and 网格01 are equal.
 
-    >>> [normalize_grid_name(name) for name in ("第一网格", "第 1 网格", "网格01", "1", "第十二网格", "桂花网格", "桂花")]
-    ['1', '1', '1', '1', '12', '桂花', '桂花']
+    >>> normalize_grid_name("第一网格")
+    '1'
+    >>> normalize_grid_name("第 1 网格")
+    '1'
+    >>> normalize_grid_name("网格01")
+    '1'
+    >>> normalize_grid_name("1")
+    '1'
+    >>> normalize_grid_name("第十二网格")
+    '12'
+    >>> normalize_grid_name("桂花网格")
+    '桂花'
+    >>> normalize_grid_name("桂花")
+    '桂花'
     """
     key = convert_chinese_numerals(build_name_key(name))[:80]
     numbered = _NUMBERED.fullmatch(key)

@@ -29,8 +29,14 @@ def build_name_key(name: str, longest: int = LONGEST) -> str:
 def clean_typed_name(text: str) -> str:
     """Strip a dictated full stop from a name, and the padding spaces from a short Chinese one.
 
-    >>> clean_typed_name("李  明"), clean_typed_name("欧阳 明。"), clean_typed_name("阿依古丽 买买提"), clean_typed_name("Li Ming")
-    ('李明', '欧阳明', '阿依古丽 买买提', 'Li Ming')
+    >>> clean_typed_name("李  明")
+    '李明'
+    >>> clean_typed_name("欧阳 明。")
+    '欧阳明'
+    >>> clean_typed_name("阿依古丽 买买提")
+    '阿依古丽 买买提'
+    >>> clean_typed_name("Li Ming")
+    'Li Ming'
     """
     kept = collapse_whitespace(text).rstrip("。，、；")
     bare = kept.replace(" ", "")

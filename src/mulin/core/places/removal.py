@@ -37,7 +37,7 @@ def delete_unused_places(
                     require_permission_at(by, "places.edit", row.path)
             stay |= find_referenced_rows(rows, but=[*but, "places.GridPlace"]) | _find_places_used_by_path(rows, but)
             Place.objects.filter(pk__in=[row.pk for row in rows if row.pk not in stay]).delete()
-        queries.NAMES.changed()
+        queries.NAMES.invalidate_cache()
         if any(row.lat_e7 is not None for row in places):
             walking_network.invalidate_walking_map()
     return stay

@@ -131,9 +131,9 @@ def convert_to_aac(data: bytes) -> ValidatedRecording | None:
         target = source.with_name("target")
         try:
             ffmpeg.run_ffmpeg_tool(
-                "ffmpeg", *ffmpeg.SAFE_INPUT_ARGS, "-i", source, "-map", "0:a:0", *ffmpeg.STRIP_METADATA_ARGS, "-ac", "1", "-ar", "24000",
-                "-c:a", "aac", "-b:a", "24k", "-fflags", "+bitexact", "-flags:a", "+bitexact",
-                "-movflags", "+faststart", "-f", "ipod", target,
+                "ffmpeg", *ffmpeg.SAFE_INPUT_ARGS, "-i", source, "-map", "0:a:0", *ffmpeg.STRIP_METADATA_ARGS,
+                "-ac", "1", "-ar", "24000", "-c:a", "aac", "-b:a", "24k",
+                "-fflags", "+bitexact", "-flags:a", "+bitexact", "-movflags", "+faststart", "-f", "ipod", target,
             )  # fmt: skip
         except formats.Broken:
             return None

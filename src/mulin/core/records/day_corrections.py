@@ -2,7 +2,7 @@
 
 An app registers its correctable dates in its `typed_days.py`. A date is a column of a row or a fact of
 a register entry. Entries never change: a further entry gives the right value, and every replay reads
-the history with that value in place (`write_to_register.apply_corrections`). So the app's own rules check the
+the history with that value in place (`writing.apply_date_corrections`). So the app's own rules check the
 new date, and what they derive from it follows.
 """
 

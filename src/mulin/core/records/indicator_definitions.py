@@ -1,7 +1,7 @@
 """The registry of indicator definitions, for the "four distances" and the four outcomes.
 
 Each app registers its own in `AppConfig.ready`. A definition yields one `Observation` for each thing it counts;
-summing, storing and suppressing small counts is the same for all (`core.indicators.compute`, `core.indicators.queries`).
+summing, storing and suppressing small counts is the same for all (`core.indicators`).
 
 A definition in force is never edited. Register it again with the next `version` and its first day.
 """

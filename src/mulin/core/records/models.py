@@ -217,7 +217,7 @@ class Measured(models.Model):
 
     `place` is a path, a kind of estate or a group of a survey. `first` and `last` are the days it is of, `number` its
     survey. `value` is a median or a weighted share, between `low` and `high`. `turn` is 0 as it was kept, and higher
-    for a later count that differed; `erased` says that somebody had her data erased in between.
+    for a later count that differed; `erased` says that somebody's data was erased in between.
     """
 
     month = models.DateField()

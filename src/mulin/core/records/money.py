@@ -173,7 +173,7 @@ def compute_money_totals(rows: Iterable[Money], *, planned: bool = False) -> Mon
 def build_money_table(
     rows: Iterable[Money], kinds: Mapping[str, MoneyCategory], *, planned: bool = False
 ) -> dict[str, Any]:
-    """Return the `build_money_table` context of `records/money.html`: the actual or planned lines and their totals."""
+    """Return the `table` context of `records/money.html`: the actual or planned lines and their totals."""
     shown = [row for row in rows if row.planned == planned]
     cancelled = {row.counters_id for row in shown}
     return {

@@ -1,4 +1,4 @@
-"""Register numbers: `GH-2026-000123-7` is place code, year, running number, check digit.
+"""Register numbers: `GH-2026-000123-4` is place code, year, running number, check digit.
 
 The check digit is ISO/IEC 7064 MOD 11,10 over the digits, letters counted as 10 to 35: one wrong digit never passes.
 """
@@ -25,7 +25,7 @@ def compute_check_digit(text: str) -> str:
     """Return the check digit for the rest of a register number.
 
     >>> compute_check_digit("GH-2026-000123")
-    '7'
+    '4'
     """
     digits = "".join(str(int(sign, 36)) for sign in text if sign.isalnum())
     carry = 10

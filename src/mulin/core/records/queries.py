@@ -51,7 +51,7 @@ def get_register_head() -> str:
 
 
 def annotate_register_head(rows: QuerySet[AnyRow]) -> QuerySet[AnyRow]:
-    """Annotate rows with the register's latest hash as `get_register_head`, which saves a query before `pin_register_head`."""
+    """Annotate rows with the register's latest hash as `head`, which saves a query before `pin_register_head`."""
     found: QuerySet[AnyRow] = rows.annotate(head=Subquery(Chain.objects.filter(name=REGISTER).values("head")))
     return found
 

@@ -60,7 +60,8 @@ class TaskType:
     timed
         `day` is the moment of an appointment: its hour is shown, and on its day it stands right below the urgent ones.
     hourly
-        `day` is the `build_last_second_expression` of a deadline that may end within a day; the task is overdue from then on.
+        `day` is the last second (`build_last_second_expression`) of a deadline that may end within a day; the task
+        is overdue from then on.
     by
         The column with the reference of whoever arranged it, for tasks whose key is no register number.
     whose
@@ -71,7 +72,7 @@ class TaskType:
         The column with the unit or other party whom it concerns. Like `text`, it holds nothing sensitive.
     person, sensitive
         The column with the uuid of the resident whom it concerns. Name and door are shown only to a viewer who may read
-        her record, and that is written to the access log under the field `sensitive`.
+        that person's record, and that is written to the access log under the field `sensitive`.
     pile_url
         Gives the list on which many of them are done, if the app has one.
     shortcuts

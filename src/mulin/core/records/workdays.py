@@ -14,7 +14,7 @@ ONE_DAY = timedelta(days=1)
 class WorkingCalendar:
     """The holidays and make-up working days, and the years for which they are known.
 
-    In a year that is not known every Monday to Friday counts as worked; `list_unknown_years` says which years that touches.
+    In a year that is not known every Monday to Friday counts as worked; `list_unknown_years` names those years.
     """
 
     days: Mapping[date, bool] = field(default_factory=dict)
@@ -23,7 +23,7 @@ class WorkingCalendar:
     def is_working_day(self, day: date) -> bool:
         """Return whether offices work on the day.
 
-        >>> WorkingCalendar({date(2026, 10, 1): False, date(2026, 10, 10): True}).works(date(2026, 10, 10))
+        >>> WorkingCalendar({date(2026, 10, 1): False, date(2026, 10, 10): True}).is_working_day(date(2026, 10, 10))
         True
         """
         return self.days.get(day, day.weekday() < SATURDAY)
@@ -31,7 +31,7 @@ class WorkingCalendar:
     def add_working_days(self, day: date, count: int) -> date:
         """Return the `count`-th working day after a day, or the day itself if `count` is zero.
 
-        >>> WorkingCalendar().after(date(2026, 3, 6), 1)
+        >>> WorkingCalendar().add_working_days(date(2026, 3, 6), 1)
         datetime.date(2026, 3, 9)
         """
         while count > 0:
@@ -42,7 +42,7 @@ class WorkingCalendar:
     def subtract_working_days(self, day: date, count: int) -> date:
         """Return the `count`-th working day before a day, or the day itself if `count` is zero.
 
-        >>> WorkingCalendar().before(date(2026, 3, 9), 1)
+        >>> WorkingCalendar().subtract_working_days(date(2026, 3, 9), 1)
         datetime.date(2026, 3, 6)
         """
         while count > 0:

@@ -63,7 +63,7 @@ class Action:
     fields: str = ""  # a template shown in place of the plain fields
     buttons: str = ""  # a template shown in place of the one button
     draft: str = ""  # the name under which the browser keeps what is typed
-    dependents: Callable[[], Sequence[object]] | None = None  # set by `watch_action` of `core.notifications`
+    dependents: Callable[[], Sequence[object]] | None = None  # set by `add_dependency_check` of `core.notifications`
     paper: Text = ""  # where it fixes a result: the paper that must be typed in first, which the page asks about
 
 
@@ -102,7 +102,7 @@ def serve_action(request: HttpRequest, subject: ActionSubject, action: Action, n
             if isinstance(result, HttpResponse):
                 return result
             return redirect(result if isinstance(result, str) and result.startswith("/") else subject.url)
-        # Only once she has been told of the newer version is saving over it her choice.
+        # Saving over a newer version is a choice only once the user has been told of it.
         if isinstance(tried.refusal, Changed) and VERSION in form.initial:
             update_form_version(form, form.initial[VERSION])
     response = render_action(request, subject, action, name, form)

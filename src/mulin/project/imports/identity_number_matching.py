@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from django.utils.translation import gettext as _
 
-from mulin.core.people.matching import MatchDoubt, MatchResult, PersonInRow, RegisteredPerson
+from mulin.core.people.match_rows import PersonInRow, RegisteredPerson
+from mulin.core.people.matching import MatchDoubt, MatchResult
 from mulin.core.places.queries import get_community_path
 from mulin.project.imports.personal_details import NUMBER
 from mulin.project.imports.plan import ImportRow, Wrong

@@ -13,12 +13,18 @@ from django.utils.translation import ngettext
 
 from mulin.core import parsing
 from mulin.core.gate import Viewer
-from mulin.core.people import matching
 from mulin.core.people import phone as phones
 from mulin.core.people.actions import ImportedPerson as Listed
 from mulin.core.people.actions import bulk_register_people, record_departure
 from mulin.core.people.actions.imported_facts import save_imported_facts
-from mulin.core.people.matching import MatchDoubt, PersonInRow, RegisteredPerson, is_row_number
+from mulin.core.people.match_rows import (
+    EMPTY_LIST_INDEX,
+    ImportedListIndex,
+    PersonInRow,
+    RegisteredPerson,
+    is_row_number,
+)
+from mulin.core.people.matching import MatchDoubt, MatchResult
 from mulin.core.people.models import Mark, Person
 from mulin.core.places.bulk import bulk_create_doors, bulk_create_places
 from mulin.core.places.models import Place
@@ -124,7 +130,7 @@ class PeopleImport:
         self._leaving: dict[int, _Departure] = {}
         self._taken: set[int] = set()
         self._undated = 0  # rows that say somebody is gone, but not since when
-        self._others: matching.ImportedListIndex | None = None
+        self._others: ImportedListIndex | None = None
         self._foreign_numbers: set[str] = set()
         self._grids = GridAssignments()
 
@@ -140,7 +146,7 @@ class PeopleImport:
         # The index of residents is large: it lives for the check only, so that writing can use its memory.
         further = StoredDetails(sheet, by=self._by, now=self._now)
         numbered = {key for keys in further.holders.values() for key in keys}
-        residents = ResidentIndex(self._others or matching.EMPTY_LIST_INDEX, numbered)
+        residents = ResidentIndex(self._others or EMPTY_LIST_INDEX, numbered)
         if not further.is_empty:
             names = {build_name_key(line.cells[mapped["name"]].text) for line in sheet.lines}
             further.load_people(numbered.union(residents.find_ids_by_name(names)))
@@ -167,7 +173,7 @@ class PeopleImport:
         someone = self._read_row_person(row)
         if someone is None:
             return ""
-        listed = self._others or matching.EMPTY_LIST_INDEX
+        listed = self._others or EMPTY_LIST_INDEX
         said = someone.said
         if (said.year, said.phone, said.path) == (None, "", get_community_path(said.path)) and listed.is_repeated_row(
             said
@@ -177,7 +183,7 @@ class PeopleImport:
         further.require_unique_number(row)
         answer = match_resident_by_number(residents, further, row, said, gone=leaving is not None)
         if answer.why is MatchDoubt.UNASKED and answer.ask[0].pk in self._taken:  # that one has her own row
-            answer = matching.MatchResult()
+            answer = MatchResult()
         known = answer.person
         if (known and known.pk in self._taken) or (
             answer.why is MatchDoubt.SEVERAL and all(one.pk < 0 for one in answer.ask)

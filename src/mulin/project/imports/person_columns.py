@@ -17,7 +17,7 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.parsing.identity_numbers import normalise_identity_number
 from mulin.core.people import phone as phones
 from mulin.core.people.actions.registration import LONGEST_NAME, clean_birth_year
-from mulin.core.people.matching import ImportedListIndex, PersonInRow
+from mulin.core.people.match_rows import ImportedListIndex, PersonInRow
 from mulin.core.places import address
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Place

@@ -14,15 +14,8 @@ from django.utils.translation import gettext as _
 
 from mulin.core.people import phone as phones
 from mulin.core.people.match_candidates import CandidateIndex
-from mulin.core.people.matching import (
-    ImportedListIndex,
-    MatchDoubt,
-    MatchResult,
-    PersonInRow,
-    RegisteredPerson,
-    is_institution,
-    match_row_to_person,
-)
+from mulin.core.people.match_rows import ImportedListIndex, PersonInRow, RegisteredPerson
+from mulin.core.people.matching import MatchDoubt, MatchResult, is_institution, match_row_to_person
 from mulin.core.people.models import Person
 from mulin.core.people.sensitive_reads import split_into_batches
 from mulin.core.places.queries import get_community_path

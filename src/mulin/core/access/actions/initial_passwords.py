@@ -36,8 +36,8 @@ def list_logins_without_password(by: Viewer) -> QuerySet[Login]:
 
     A unit's shared login is left out: it signs in by a link.
     """
-    hers = RoleGrant.objects.filter(by.build_scope_filter("access.manage", "place__path"))
-    beyond = RoleGrant.objects.filter(login=OuterRef("pk"), ended_at=None).exclude(pk__in=hers)
+    managed_grants = RoleGrant.objects.filter(by.build_scope_filter("access.manage", "place__path"))
+    beyond = RoleGrant.objects.filter(login=OuterRef("pk"), ended_at=None).exclude(pk__in=managed_grants)
     rows = Login.objects.filter(NO_PASSWORD | Q(first_until__isnull=False), ~Exists(beyond), is_active=True)
     rows = rows.exclude(kind=Login.Kind.RESIDENT).exclude(username__startswith="unit-")
     rows = rows.annotate(at=Coalesce("place__path", "group__place_path")).filter(

@@ -90,12 +90,12 @@ def create_staff_login(
 def link_login_to_resident(login: Login, *, person: Person | None, by: Viewer, now: datetime) -> None:
     """Link a staff login to its owner's resident record, or to none, so that nobody checks their own case.
 
-    Her card keeps its own login: the register names workers in public, and any colleague can issue a card.
+    The worker's card keeps its own login: the register names workers in public, and any colleague can issue a card.
 
     Raises
     ------
     BadLogin
-        It is no worker's login, the actor would undo her own link, or the resident is another worker.
+        It is no worker's login, the actor would undo their own link, or the resident is another worker.
 
     """
     require_login_manager(by, login)

@@ -40,7 +40,7 @@ def move_consent(*, consent: Consent, person: Person, by: Viewer, now: datetime)
         purpose, subject = consent.purpose, consent.subject
         moved = record_consent(person=person, purpose=purpose, wording=consent.wording, subject=subject, by=by, now=now)
         Consent.objects.filter(pk=consent.pk).update(withdrawn_at=now)
-        if not queries.has_consented(was, purpose, now=now, subject=subject):  # she may have said yes another time
+        if not queries.has_consented(was, purpose, now=now, subject=subject):  # another consent may still hold
             publish_event(ConsentWithdrawn(str(was.uuid), purpose, subject, by.ref, now))
         record_person_correction(what="consent", was=was, right=person, path=person.place_path, by=by, now=now)
     return moved

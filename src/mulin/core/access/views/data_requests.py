@@ -123,7 +123,7 @@ def add_data_request(request: Request, uuid: UUID) -> HttpResponse:
             proof=data["proof"],
             channel=data["channel"],
             delegate=Person.objects.get(uuid=data["delegate"]) if data["delegate"] else None,
-            wrong=form.wrong(),
+            wrong=form.build_correction(),
             note=data["note"],
             key=data["key"],
             by=viewer,

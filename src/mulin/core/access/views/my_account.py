@@ -43,9 +43,9 @@ def show_my_access_log(request: Request) -> HttpResponse:
     named = get_actor_names_for_subject(row.viewer for row in rows)
     told = get_access_log_field_labels()
     lines = [(row.at, named.get(row.viewer, ""), told.get(row.field, row.field), gettext(row.purpose)) for row in rows]
-    hers = list(list_own_handovers(request.viewer)) if rows.number == 1 else []
-    givers = get_actor_names_for_subject(row.made_by for row in hers)
-    handovers = [(row.made_at, givers.get(row.made_by, ""), describe_handover(row)) for row in hers]
+    own_handovers = list(list_own_handovers(request.viewer)) if rows.number == 1 else []
+    givers = get_actor_names_for_subject(row.made_by for row in own_handovers)
+    handovers = [(row.made_at, givers.get(row.made_by, ""), describe_handover(row)) for row in own_handovers]
     return render(request, "access/looks.html", {"page": rows, "lines": lines, "handovers": handovers})
 
 

@@ -105,7 +105,7 @@ def request_correction_or_erasure(request: Request, what: str) -> HttpResponse:
                 kind=what,
                 proof=DataRequest.Proof.CARD,
                 channel=DataRequest.Channel.CARD,
-                wrong=form.wrong() if isinstance(form, OwnCorrectionForm) else None,
+                wrong=form.build_correction() if isinstance(form, OwnCorrectionForm) else None,
                 note=form.cleaned_data.get("note", ""),
                 key=form.cleaned_data["key"],
                 by=viewer,

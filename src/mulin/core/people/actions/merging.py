@@ -82,17 +82,17 @@ def merge_people(
             departures.record_return((kept, gone), by=by, now=now)
         one_lived_here = kept.left_on is None or gone.left_on is None
         merging.apply_merge_rules(work)
-        hers = Person.records.filter(pk=kept.pk)
+        kept_row = Person.records.filter(pk=kept.pk)
         for name, fields in SELECTABLE_FIELDS.items():
             unknown = name != HOME and not getattr(kept, name) and getattr(gone, name)
             if name in taken or unknown:
-                work.update_rows(hers, **{field: getattr(gone, field) for field in fields})
+                work.update_rows(kept_row, **{field: getattr(gone, field) for field in fields})
         if kept.birth_year == gone.birth_year and bool(kept.birth_date) != bool(gone.birth_date):
             work.update_rows(
-                hers, birth_date=kept.birth_date or gone.birth_date
+                kept_row, birth_date=kept.birth_date or gone.birth_date
             )  # the day says more than the same year
         if not kept.source_key and gone.source_key:
-            work.update_rows(hers, source_key=gone.source_key, source_list=gone.source_list)
+            work.update_rows(kept_row, source_key=gone.source_key, source_list=gone.source_list)
         work.update_rows(Person.records.filter(pk=gone.pk), merged_into=kept)
         made = {"made_at": now, "made_by": by.ref, "steps": work.text(), "two_homes": two_homes}
         Merge.objects.create(other=gone, kept=kept, one_of_each=True, **made)
@@ -160,8 +160,8 @@ def unmerge_people(*, merge: Merge, by: Viewer, now: datetime, report: Callable[
 
 def remove_second_home(*, merge: Merge, by: Viewer, now: datetime) -> None:  # noqa: ARG001
     """Remove the second address that a merge gave a person."""
-    hers = merge.other.merged_into or merge.kept  # the record that was kept may have been merged since
-    require_permission_at(by, "people.edit", hers.place_path)
+    current = merge.other.merged_into or merge.kept  # the record that was kept may have been merged since
+    require_permission_at(by, "people.edit", current.place_path)
     Merge.objects.filter(pk=merge.pk).update(two_homes=False)
 
 

@@ -85,7 +85,7 @@ def record_departure(
         row = lock_unchanged_person(person, based_on)
         corrected = row.left_on is not None
         record_date_correction(row, gettext_noop("迁出或去世日期"), row.known_left_on, day, ref=by.ref, now=now)
-        # A corrected day keeps the first moment, by which `stay` finds what ended.
+        # A corrected day keeps the first moment, by which `undo_departure` finds what ended.
         row.left_on, row.left_noted_at = day, (row.left_on and row.left_noted_at) or now
         row.left_day_unknown = day_unknown
         row.save(update_fields=["left_on", "left_noted_at", "left_day_unknown"])

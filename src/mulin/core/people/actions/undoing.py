@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
 from mulin.core.people import departures, search
-from mulin.core.people.actions.moves import undo_departure as take_back_leaving
+from mulin.core.people.actions.moves import undo_departure
 from mulin.core.people.actions.registration import get_or_create_household
 from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Place
@@ -49,7 +49,7 @@ def restore_person_fields(*, person: Person, values: Mapping[str, Any], by: View
     require_permission_at(by, "people.edit", person.place_path)
     with transaction.atomic():
         if person.left_on and values.get("left_on", person.left_on) is None:
-            take_back_leaving(person=person, by=by, now=now)
+            undo_departure(person=person, by=by, now=now)
         leaves_again = person.left_on is None and values.get("left_on") is not None
         for column, value in values.items():
             setattr(person, column, value)

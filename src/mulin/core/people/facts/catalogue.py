@@ -127,9 +127,10 @@ class Fact:
     read
         Reads a cell, where the plain reader of its `type` is not enough.
     verb
-        Needed where she lives, beyond seeing her. Without it her value is unknown.
+        The permission needed where a person lives, beyond seeing the person. Without it the value is unknown.
     logged_as
-        The field under which a look at it is written to the access log; a key of `core.access.actor_names.get_access_log_field_labels`.
+        The field under which a read of this fact is written to the access log; a key of
+        `core.access.actor_names.get_access_log_field_labels`.
     of_household
         All members of a household have the same value.
     place_path

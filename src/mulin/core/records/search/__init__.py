@@ -1,10 +1,10 @@
 """Full-text search over the texts of any model.
 
 Code that writes a text calls `index_search_text(kind, pk, text, marks=)` in the same transaction, and
-`remove_from_search_index(kind, pks)` when it is deleted. `filter_by_search(rows, kind, words, marks=)` narrows rows to those that
-contain every word, newest first; the gate still decides who may see them. A `SearchKind` is registered once
-with `register` in `AppConfig.ready`: from then on `mulin verify` compares the index with the texts, and
-`mulin reindex` rebuilds it.
+`remove_from_search_index(kind, pks)` when it is deleted. `filter_by_search(rows, kind, words, marks=)` narrows rows
+to those that contain every word, newest first; the gate still decides who may see them. A `SearchKind` is
+registered once with `register` in `AppConfig.ready`: from then on `mulin verify` compares the index with the
+texts, and `mulin reindex` rebuilds it.
 
 A mark is an exact tag of a text (its owner, its community). `marks=` names tags of which a text must
 bear at least one; other texts are not even examined.

@@ -58,7 +58,8 @@ def compute_key_range_start(kind: str) -> int:
 
     Examples
     --------
-    >>> compute_key_range_start("voice") % KEYS_PER_KIND, compute_key_range_start("voice") < 2**62, compute_key_range_start("voice") != compute_key_range_start("matter")
+    >>> start = compute_key_range_start("voice")
+    >>> start % KEYS_PER_KIND, start < 2**62, start != compute_key_range_start("matter")
     (0, True, True)
     """
     return zlib.crc32(kind.encode()) % KINDS * KEYS_PER_KIND

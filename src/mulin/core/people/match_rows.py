@@ -1,0 +1,144 @@
+"""The rows of an imported list and the registered people, in the form in which `matching` compares them."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterable
+from typing import NamedTuple
+
+from mulin.core.places.queries import get_community_path
+
+
+class PersonInRow(NamedTuple):
+    """A person as described by one row of an imported list.
+
+    Names are normalised, telephones are digits only, and missing values are empty. `path` is the door, or
+    the building or community if no door is given. `number` begins with the list it belongs to: `BG/GH/#A001`.
+    `same` is the user's answer to an earlier question: whether this is the person who was asked about.
+    `shared_phone` means that so many people have the telephone, as in a care home, that it identifies nobody.
+    """
+
+    name: str
+    path: str
+    year: int | None = None
+    phone: str = ""
+    number: str = ""
+    same: bool | None = None
+    shared_phone: bool = False
+
+
+class RegisteredPerson(NamedTuple):
+    """A registered person's values, normalised like `PersonInRow`; `since` is the year of registration.
+
+    A person whose two records were merged appears twice, with one `pk`.
+    """
+
+    pk: int
+    name: str
+    path: str
+    year: int | None = None
+    phone: str = ""
+    number: str = ""
+    left: bool = False
+    since: int = 9999
+
+
+class ImportedListIndex:
+    """An index of all rows of an imported list, used to tell namesakes apart.
+
+    A person who has a row with their own door or telephone is not meant by another row. `names` holds each
+    name prefixed with the path of its community. `bare` marks a list with neither doors nor birth years.
+    """
+
+    def __init__(self, names: Iterable[str] = (), *, bare: bool = False) -> None:
+        self.names, self.bare = frozenset(names), bare
+        self._rows = Counter[PersonInRow]()
+        self._of: dict[str, set[PersonInRow]] = defaultdict(set)
+        self._years: dict[tuple[str, str], set[int | None]] = defaultdict(set)
+        self._phones: dict[tuple[str, str], set[str]] = defaultdict(set)
+
+    def add(self, said: PersonInRow) -> None:
+        """Add a row to the index; needed only for a name that occurs more than once in a community."""
+        told = _strip_row_number(said)
+        self._rows[told] += 1
+        self._of[list_lookup_keys(said)[0]].add(told)
+        for fact in (get_door_path(said.path), said.phone):
+            if fact:
+                self._years[said.name, fact].add(said.year)
+        if get_door_path(said.path) and said.phone:
+            self._phones[said.name, said.path].add(said.phone)
+
+    def is_only_row_of_name(self, said: PersonInRow) -> bool:
+        """Return whether no other row with this name gives different values."""
+        return len(self._of.get(list_lookup_keys(said)[0], ())) < 2
+
+    def is_repeated_row(self, said: PersonInRow) -> bool:
+        """Return whether another row is identical: the same person twice, or two it cannot tell apart."""
+        return self._rows[_strip_row_number(said)] > 1
+
+    def has_namesake_of_other_year(self, said: PersonInRow) -> bool:
+        """Return whether a namesake with another birth year shares this row's door or telephone."""
+        return any(
+            len(self._years.get((said.name, fact), ())) > 1 for fact in (get_door_path(said.path), said.phone) if fact
+        )
+
+    def has_namesake_at_door(self, said: PersonInRow) -> bool:
+        """Return whether a namesake with another telephone shares this row's door."""
+        return len(self._phones.get((said.name, get_door_path(said.path)), ())) > 1
+
+    def has_name(self, one: RegisteredPerson) -> bool:
+        """Return whether the list has a row with this person's name in the same community."""
+        return get_community_path(one.path) + one.name in self.names
+
+    def has_other_row_for(self, one: RegisteredPerson, said: PersonInRow) -> bool:
+        """Return whether a row other than this one describes the registered person."""
+        if one.name != said.name:
+            return self.has_name(one)
+        other_year = compare_values(said.year, one.year) < 0
+        return any(
+            (other_year or compare_values(fact, mine) < 0)
+            and any(compare_values(year, one.year) >= 0 for year in years)
+            for fact, mine in ((get_door_path(one.path), get_door_path(said.path)), (one.phone, said.phone))
+            if (years := self._years.get((one.name, fact)))
+        )
+
+
+def _strip_row_number(said: PersonInRow) -> PersonInRow:
+    number = said.number and not is_row_number(said.number) and said.number
+    return said._replace(number=number or "", same=None)
+
+
+EMPTY_LIST_INDEX = ImportedListIndex()
+
+
+def is_row_number(number: str) -> bool:
+    """Return whether a list number is only a row counter, which the next list gives to somebody else.
+
+    >>> [is_row_number(number) for number in ("BG/GH/#17", "BG/GH/#A017", "BG/GH/#20230017")]
+    [True, False, False]
+    """
+    plain = number.rpartition("#")[2]
+    return len(plain) <= 5 and plain.isdecimal() and plain[0] != "0"
+
+
+def list_lookup_keys(one: PersonInRow | RegisteredPerson) -> list[str]:
+    """Return a person's index keys: community and name, phone and name, list number, and bare name if gone.
+
+    >>> list_lookup_keys(PersonInRow("王桂芳", "BG/GH/3/201/", phone="110"))
+    ['BG/GH/王桂芳', '110王桂芳', '王桂芳']
+    """
+    anywhere = one.name if isinstance(one, PersonInRow) or one.left else ""
+    here, by_phone = get_community_path(one.path) + one.name, one.phone and one.phone + one.name
+    return list(filter(None, (here, by_phone, one.number, anywhere)))
+
+
+def compare_values(one: object, other: object) -> int:
+    """Return 1 if two values agree, -1 if they conflict, and 0 if either is unknown."""
+    if not one or not other:
+        return 0
+    return 1 if one == other else -1
+
+
+def get_door_path(path: str) -> str:
+    """Return the path if it names a door or building, and "" if it names a whole community."""
+    return path if get_community_path(path) != path else ""
