@@ -170,4 +170,4 @@ def test_rows_without_the_optional_facts_keep_the_hashes_of_earlier_releases():
         Stake(uuid=uuid, books_id=1, shares=1, starts_on=first),
         Payout(uuid=uuid, books_id=1, fen=1, pay_on=first),
     )
-    assert [row.digest()[:12] for row in rows] == ["c53a9ba3db84", "a0c4a927835a", "8d039d9ba741"]
+    assert [row.compute_digest()[:12] for row in rows] == ["c53a9ba3db84", "a0c4a927835a", "8d039d9ba741"]

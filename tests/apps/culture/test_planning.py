@@ -57,9 +57,13 @@ def test_weekly_dates_are_seven_days_apart() -> None:
     form = AddOccasionsForm.__new__(AddOccasionsForm)  # only the step from cleaned data to dates is tested
     typed = {"day": day("2027-03-02"), "starts": time(9), "ends": time(11), "room": "", "spot": "二楼", "helpers": None}
     form.rooms, form.cleaned_data = {}, typed | {"weeks": 3}
-    assert form.when() == [when("2027-03-02 09:00"), when("2027-03-09 09:00"), when("2027-03-16 09:00")]
+    assert form.list_planned_occasions() == [
+        when("2027-03-02 09:00"),
+        when("2027-03-09 09:00"),
+        when("2027-03-16 09:00"),
+    ]
     form.cleaned_data = typed | {"weeks": None}
-    assert form.when() == [when("2027-03-02 09:00")]
+    assert form.list_planned_occasions() == [when("2027-03-02 09:00")]
 
 
 def test_dates_at_one_spot_may_meet_but_not_overlap(world: World) -> None:

@@ -124,7 +124,7 @@ def test_who_takes_back_her_yes_is_on_no_photo_any_more(world: World) -> None:
     assert not Attachment.objects.exists()
     row = Article.objects.get()
     assert row.state == State.PUBLISHED
-    assert "照片" not in ArticleCorrectionForm.words(row, build_markup_vocabulary(row.place_path))["text"], (
-        "or no correction could be saved"
-    )
+    assert (
+        "照片" not in ArticleCorrectionForm.build_initial_data(row, build_markup_vocabulary(row.place_path))["text"]
+    ), "or no correction could be saved"
     assert not wrong()

@@ -115,7 +115,7 @@ def first(**changes: Any) -> Any:
         (sealed(first(home="")), "哪里的"),
         (sealed(first(card=None)), "缺了几栏"),
         (sealed(first(copied=3)), "缺了几栏"),
-        (sealed(first(card=HEARING.plain() | {"steps": ["贴", ""]})), "第 1 张：第 2 步是空的"),
+        (sealed(first(card=HEARING.to_dict() | {"steps": ["贴", ""]})), "第 1 张：第 2 步是空的"),
         (sealed(first(figures=[{"key": "hearings"}])), "数字看不懂"),
         (sealed(first(figures=[{"key": "a", "name": "b", "value": "3", "day": "昨天"}])), "数字看不懂"),
     ],

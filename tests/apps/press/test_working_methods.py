@@ -179,7 +179,7 @@ def test_a_file_that_cannot_be_used_leaves_nothing(world: World) -> None:
 
 def test_the_whole_way_at_the_desk(world: World) -> None:
     browser = signed_in("gh-colleague", "secretary", world.gh)
-    typed = {**CARD.plain(), "steps": "贴图纸\n\n一条一条听", "place": "GH"}
+    typed = {**CARD.to_dict(), "steps": "贴图纸\n\n一条一条听", "place": "GH"}
     assert browser.post("/desk/methods/new/", typed | {"problem": ""}).status_code == 422
     desk = browser.post("/desk/methods/new/", typed)["Location"]
     assert browser.post(desk, typed | {"cost": "两个晚上", "based_on": "1", "show": "1"}).status_code == 302

@@ -25,7 +25,7 @@ def _verify_collective_rows() -> Iterator[int | Finding]:
     for model in MODELS:
         for row in model.objects.iterator():
             number, digest = said.pop(str(row.uuid), (str(row.uuid), ""))
-            if digest != row.digest():
+            if digest != row.compute_digest():
                 yield Finding(number, "集体资产的一条记录和台账不一致")
             yield 1
     yield from (Finding(number, "台账记着的一条集体资产记录不见了") for number, digest in said.values() if digest)

@@ -94,7 +94,7 @@ class ContractTermsForm(AssetSelectionForm):
         names = dict.fromkeys(one.holder_name for one in list_office_holders(books.group, timezone.localdate()))
         set_field_choices(self, "insider", [("", _("都不是")), *((name, name) for name in names)])
 
-    def contract(self) -> Contract:
+    def build_contract(self) -> Contract:
         """Build an unsaved contract from the cleaned data."""
         said = self.cleaned_data
         rise, years, rise_fen = said["rise"] or (0, 1, 0)

@@ -17,6 +17,7 @@ from mulin.apps.culture.actions.locking import (
     format_leader_vacancy_key,
     format_spoken_time,
 )
+from mulin.apps.culture.actions.waiting_list_offers import format_sign_up_reference
 from mulin.apps.culture.models import Activity, Association, Occasion, Presence, SignUp
 from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries.activities import ACTIVE
@@ -96,7 +97,7 @@ def _restore_sign_ups(work: DepartureUndoContext) -> None:
                 row.refresh_from_db()
                 _report_restored_sign_up(work, held, row, state)
             else:
-                private_notices.withdraw_pending_notes([lottery.about(row)], now=work.now)
+                private_notices.withdraw_pending_notes([format_sign_up_reference(row)], now=work.now)
             date_notices.drop_date_notices_for_leavers(held, [row.person])
 
 
@@ -118,9 +119,9 @@ def _report_restored_sign_up(work: DepartureUndoContext, held: ActivityTransacti
     elif before == State.ENTERED and row.state in (State.IN, State.WAITING):
         text = "您有名额了。" if row.state == State.IN else "这次没有抽中。有人退出会通知您。"
     if row.state != State.OFFERED and (text or row.state == State.GONE):
-        private_notices.withdraw_pending_notes([lottery.about(row)], now=work.now)
+        private_notices.withdraw_pending_notes([format_sign_up_reference(row)], now=work.now)
     if text:
-        held.notify_people([(row.person, lottery.about(row), text)])
+        held.notify_people([(row.person, format_sign_up_reference(row), text)])
 
 
 def _remove_departing_leader(work: DepartureContext) -> None:
@@ -167,7 +168,7 @@ def drop_merged_duplicate_sign_ups(work: MergeContext) -> None:
     for row in sorted(both, key=_compute_sign_up_sort_key):
         if (row.activity_id, row.occasion_id) in seen:
             work.update_rows(SignUp.objects.filter(pk=row.pk), state=State.GONE.value, lost=False)
-            private_notices.withdraw_pending_notes([lottery.about(row)], now=work.now)
+            private_notices.withdraw_pending_notes([format_sign_up_reference(row)], now=work.now)
         seen.add((row.activity_id, row.occasion_id))
 
 

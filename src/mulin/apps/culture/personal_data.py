@@ -12,7 +12,8 @@ from django.db.models import QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.culture.actions import lottery, sign_ups
+from mulin.apps.culture.actions import sign_ups
+from mulin.apps.culture.actions.waiting_list_offers import format_sign_up_reference
 from mulin.apps.culture.life_events import (
     drop_merged_duplicate_sign_ups,
     offer_freed_places,
@@ -30,7 +31,7 @@ from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, Perso
 
 def anonymize_participation(sign_ups: QuerySet[SignUp], presences: QuerySet[Presence]) -> int:
     """Remove the personal data from sign-ups and attendance rows; return how many rows were changed."""
-    private_notices.delete_notifications_about([lottery.about(row) for row in sign_ups])
+    private_notices.delete_notifications_about([format_sign_up_reference(row) for row in sign_ups])
     gone = presences.update(person=None, name="", sign_up=None, confirmer="")
     sign_ups.filter(state=SignUp.State.PENDING).update(state=SignUp.State.GONE)
     typed = {"name": "", "door": "", "secret_mac": "", "unchecked": False}

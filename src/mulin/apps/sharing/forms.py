@@ -142,7 +142,7 @@ class ItemForm(QuerysetChoiceForm):
             self.fields["title"].label = _("书名")
         self.fields["title"].widget.attrs["autofocus"] = new
 
-    def facts(self) -> dict[str, Any]:
+    def get_catalogue_details(self) -> dict[str, Any]:
         """Return the cleaned values that are catalogue details of the item."""
         return {name: value for name, value in self.cleaned_data.items() if name in ItemDetails.__dataclass_fields__}
 
@@ -185,7 +185,7 @@ class LoanRequestForm(QuerysetChoiceForm):
         for name in set(self.fields) - asked - ({"reader"} if keeper else set()):
             del self.fields[name]
 
-    def wish(self) -> RequestedPeriod:
+    def to_requested_period(self) -> RequestedPeriod:
         """Return the cleaned dates and hours as a requested period."""
         data = self.cleaned_data
         return RequestedPeriod(

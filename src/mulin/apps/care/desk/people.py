@@ -78,7 +78,7 @@ def build_need_actions(request: Request, row: Person, stands: Assessment | None)
 
     def assess(form: AssessmentForm) -> None:
         wording = str(CONSENT_WORDING) if form.cleaned_data.get("agreed") else ""
-        assessments.record_assessment(person=row, said=form.said(), wording=wording, by=by, now=now)
+        assessments.record_assessment(person=row, said=form.to_assessment_input(), wording=wording, by=by, now=now)
 
     return {
         "assess": Action(
@@ -115,7 +115,9 @@ def _build_helper_actions(request: Request, row: Person, helper: Helper | None) 
     return {
         "enlist": Action(
             _("编辑帮扶人登记") if helper else _("登记为帮扶人"),
-            lambda form: assessments.enlist_helper(person=row, said=form.said(), by=by, now=now, **form.face()),
+            lambda form: assessments.enlist_helper(
+                person=row, said=form.to_helper_offer(), by=by, now=now, **form.get_photo_kwargs()
+            ),
             partial(HelperOfferForm, initial=typed),
             offered=row.left_on is None,
             note=_("生成结对方案时会考虑这位帮扶人。照片只给结对的居民看。"),

@@ -51,7 +51,7 @@ class AssessmentForm(forms.Form):
         if agreed:
             del self.fields["agreed"]
 
-    def said(self) -> AssessmentInput:
+    def to_assessment_input(self) -> AssessmentInput:
         """Return the cleaned data as the input of a needs assessment."""
         return AssessmentInput(**{name: value for name, value in self.cleaned_data.items() if name != "agreed"})
 
@@ -73,13 +73,13 @@ class HelperOfferForm(forms.Form):
         label=_("本人同意给去帮的人家看照片"), required=False, help_text=_("没有照片，这里不用勾。")
     )
 
-    def said(self) -> HelperOffer:
+    def to_helper_offer(self) -> HelperOffer:
         """Return the cleaned data as a helper's offer."""
         return HelperOffer(
             **{name: value for name, value in self.cleaned_data.items() if name not in {"photo", "agreed"}}
         )
 
-    def face(self) -> dict[str, Any]:
+    def get_photo_kwargs(self) -> dict[str, Any]:
         """Return the uploaded photo and the helper's consent to show it, as keyword arguments."""
         photo = self.cleaned_data["photo"]
         return {"photo": photo.read() if photo else b"", "agreed": self.cleaned_data["agreed"]}

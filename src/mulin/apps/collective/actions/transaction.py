@@ -47,7 +47,7 @@ class BooksTransaction(ActionTransaction):
         self, thread: Thread, verb: str, rows: Iterable[Entered], gone: Iterable[Entered] = (), **more: Any
     ) -> None:
         """Write a register entry with the hashes of saved rows; a deleted row (`gone`) gets an empty hash."""
-        hashes = {str(row.uuid): row.digest() for row in rows} | {str(row.uuid): "" for row in gone}
+        hashes = {str(row.uuid): row.compute_digest() for row in rows} | {str(row.uuid): "" for row in gone}
         self.writer.add_entry(thread, verb, {"rows": hashes, **more})
 
     def save_with_entry(self, row: Any, verb: str, **more: Any) -> None:

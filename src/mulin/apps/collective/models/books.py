@@ -50,7 +50,7 @@ class Entered(models.Model):
     class Meta:
         abstract = True
 
-    def digest(self) -> str:
+    def compute_digest(self) -> str:
         """Return the SHA-256 hash of the row's `FACTS` fields and of the `OPTIONAL` fields that are set."""
         facts = [str(getattr(self, name)) for name in ("uuid", *self.FACTS.split())]
         facts += [f"{name}={value}" for name in self.OPTIONAL.split() if (value := getattr(self, name))]

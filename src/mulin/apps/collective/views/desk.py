@@ -39,7 +39,7 @@ def _submit_asset_form(books: Books, *, key: str, by: Any, now: Any, **said: Any
 
 
 def _submit_contract_form(books: Books, form: contract_forms.ContractTermsForm, **acting: Any) -> Contract:
-    row, said = form.contract(), form.cleaned_data
+    row, said = form.build_contract(), form.cleaned_data
     if row.ground == Contract.Ground.BEFORE:
         row.counts_from = contracts.compute_rent_tracking_start(row, said["paid_through"], to_local_date(acting["now"]))
         row.arrears = contracts.compute_untracked_arrears(row, said["arrears"] or 0, to_local_date(acting["now"]))

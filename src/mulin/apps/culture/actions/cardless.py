@@ -18,6 +18,7 @@ from mulin import canon
 from mulin.apps.culture.actions import lottery, sign_ups
 from mulin.apps.culture.actions.locking import ActivityTransaction, activity_transaction, format_spoken_time
 from mulin.apps.culture.actions.place_notices import notify_of_places
+from mulin.apps.culture.actions.waiting_list_offers import format_sign_up_reference
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.queries import cardless_review, sign_up_lists
 from mulin.apps.culture.queries.activities import ACTIVE
@@ -74,13 +75,19 @@ def resolve_pending_sign_up(held: ActivityTransaction, row: SignUp, state: str) 
     row.state = state
     row.save(update_fields=["state"])
     if state == State.FULL:
-        held.notify_people([(row.person, lottery.about(row), "核对到您的时候已经满了，没有报上，对不起。")])
+        held.notify_people([(row.person, format_sign_up_reference(row), "核对到您的时候已经满了，没有报上，对不起。")])
     elif row.occasion:
         held.notify_people(
-            [(row.person, lottery.about(row), f"报上了，请{format_spoken_time(row.occasion.starts_at)}来帮忙。")]
+            [
+                (
+                    row.person,
+                    format_sign_up_reference(row),
+                    f"报上了，请{format_spoken_time(row.occasion.starts_at)}来帮忙。",
+                )
+            ]
         )
     elif state == State.IN and held.activity.stage == Stage.DRAWN:
-        held.notify_people([(row.person, lottery.about(row), f"还有空位，报名号{row.code}有名额了。")])
+        held.notify_people([(row.person, format_sign_up_reference(row), f"还有空位，报名号{row.code}有名额了。")])
     elif state == State.IN:
         notify_of_places(held, [row])
 

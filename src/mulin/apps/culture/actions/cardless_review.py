@@ -13,6 +13,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.culture.actions import cardless, lottery, paper_sign_ups
 from mulin.apps.culture.actions.date_notices import drop_date_notices_for_leavers
 from mulin.apps.culture.actions.locking import ActivityTransaction, activity_transaction
+from mulin.apps.culture.actions.waiting_list_offers import format_sign_up_reference
 from mulin.apps.culture.models import SignUp
 from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries import cardless_review
@@ -36,7 +37,7 @@ def may_check_sign_ups(viewer: Viewer, place_path: str) -> bool:
 def _close_sign_up(held: ActivityTransaction, row: SignUp, state: str) -> None:
     row.state, row.lost, row.untold = state, False, False
     row.save(update_fields=["state", "lost", "untold"])
-    private_notices.withdraw_pending_notes([lottery.about(row)], now=held.writer.now)
+    private_notices.withdraw_pending_notes([format_sign_up_reference(row)], now=held.writer.now)
 
 
 def _find_known_guest(guest: Person) -> Person:

@@ -23,7 +23,6 @@ from mulin.core.refusals import require
 from mulin.engines import sample
 
 Stage, State = Activity.Stage, SignUp.State
-about = waiting_list_offers.format_sign_up_reference
 
 
 def _update_sign_ups(rows: Sequence[SignUp], **values: object) -> None:
@@ -75,7 +74,12 @@ def _draw_places(held: ActivityTransaction, day: Day) -> None:
     lost = "这次没有抽中。有人退出会通知您；下次报名，您多一支签。"
     short = ShortMessage("没有抽中，有人退出会通知您", title=activity.title)
     notes = [
-        private_notices.PersonalNote(row.person, about(row), f"“{activity.title}”：报名号{row.code}{lost}", short=short)
+        private_notices.PersonalNote(
+            row.person,
+            waiting_list_offers.format_sign_up_reference(row),
+            f"“{activity.title}”：报名号{row.code}{lost}",
+            short=short,
+        )
         for row in there
         if row.person and not turns[row.code][1]
     ]

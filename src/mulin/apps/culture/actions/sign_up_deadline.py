@@ -9,6 +9,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.culture.actions import lottery
 from mulin.apps.culture.actions.locking import ActivityTransaction, activity_transaction, format_spoken_time
+from mulin.apps.culture.actions.waiting_list_offers import format_sign_up_reference
 from mulin.apps.culture.models import Activity
 from mulin.apps.culture.rules import sign_up_period
 from mulin.core.gate import Viewer
@@ -66,7 +67,7 @@ def change_sign_up_deadline(*, number: str, closes_at: datetime, by: Viewer, now
         text = f"“{title}”：报名改到{format_spoken_time(closes_at)}截止，第二天早上出结果。"
         short = ShortMessage(f"报名改到{format_brief_time(closes_at)}截止", title=title)
         notes = [
-            private_notices.PersonalNote(row.person, lottery.about(row), text, short=short, until=closes_at)
+            private_notices.PersonalNote(row.person, format_sign_up_reference(row), text, short=short, until=closes_at)
             for row in entered
             if row.person
         ]

@@ -7,8 +7,8 @@ from datetime import datetime
 
 from django.db.models import F, Min
 
-from mulin.apps.culture.actions import lottery
 from mulin.apps.culture.actions.locking import ActivityTransaction
+from mulin.apps.culture.actions.waiting_list_offers import format_sign_up_reference
 from mulin.apps.culture.models import Activity, SignUp
 from mulin.apps.culture.queries import sign_up_lists
 from mulin.core.notifications import delivery_records, private_notices
@@ -95,7 +95,7 @@ def _list_new_offers(activity: Activity, offered: Collection[int]) -> list[list[
 
 def _has_heard_of_offer(party: list[SignUp], since: datetime) -> bool:
     return (
-        delivery_records.list_delivered_notifications([lottery.about(row) for row in party])
+        delivery_records.list_delivered_notifications([format_sign_up_reference(row) for row in party])
         .filter(at__gte=since)
         .exists()
     )
@@ -104,10 +104,10 @@ def _has_heard_of_offer(party: list[SignUp], since: datetime) -> bool:
 def _withdraw_mistaken_offer(held: ActivityTransaction, party: list[SignUp], since: datetime) -> None:
     heard = _has_heard_of_offer(party, since)
     SignUp.objects.filter(pk__in=[row.pk for row in party]).update(state=State.WAITING, untold=False)
-    private_notices.withdraw_pending_notes([lottery.about(row) for row in party], now=held.writer.now)
+    private_notices.withdraw_pending_notes([format_sign_up_reference(row) for row in party], now=held.writer.now)
     if heard:
         text = "对不起，先前说空出的名额是登记错了。您还在候补里，先后没有变。"
-        held.notify_people((row.person, lottery.about(row), text) for row in party)
+        held.notify_people((row.person, format_sign_up_reference(row), text) for row in party)
 
 
 def _try_to_free_place(held: ActivityTransaction, since: datetime, offered: Collection[int]) -> bool:

@@ -22,6 +22,7 @@ from mulin.apps.culture.actions.participants import (
     link_sign_up_to_resident,
     resolve_companion,
 )
+from mulin.apps.culture.actions.waiting_list_offers import format_sign_up_reference
 from mulin.apps.culture.models import Activity, SignUp
 from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries import sign_up_lists
@@ -218,7 +219,7 @@ def sign_up_parties(
                 SignUp.objects.bulk_create(rows)
         SignUp.objects.bulk_create(entered, batch_size=500)
         text = "有亲友替您报了名，报名号%s。不去的话，请告诉社区。"
-        held.notify_people((row.person, lottery.about(row), text % row.code) for row in named)
+        held.notify_people((row.person, format_sign_up_reference(row), text % row.code) for row in named)
         if on_paper:
             paper_sign_ups.add_sign_ups_to_draw(held, [code for code in codes if code not in claimed])
         held.store_result(" ".join(codes[:20]))
@@ -298,14 +299,14 @@ def accept_offered_place(*, number: str, code: str, by: Viewer, now: datetime, k
         require(rows, _("回话的时间过了，或者已经退出。还想来，请重新报名。"))
         require(rows[0].state == State.OFFERED, _("还没有轮到这个报名号。"))
         SignUp.objects.filter(pk__in=[row.pk for row in rows]).update(state=State.IN, lost=False, untold=False)
-        private_notices.withdraw_pending_notes([lottery.about(row) for row in rows], now=now)
+        private_notices.withdraw_pending_notes([format_sign_up_reference(row) for row in rows], now=now)
         lottery.advance_lottery(held)
 
 
 def _cancel_sign_ups(held: ActivityTransaction, going: Sequence[SignUp]) -> None:
     activity, now, first = held.activity, held.writer.now, going[0]
     SignUp.objects.filter(pk__in=[row.pk for row in going]).update(state=State.GONE)
-    private_notices.withdraw_pending_notes([lottery.about(row) for row in going], now=now)
+    private_notices.withdraw_pending_notes([format_sign_up_reference(row) for row in going], now=now)
     drop_date_notices_for_leavers(held, [row.person for row in going])
     if first.occasion:
         leader = activity.leader or (activity.parent.leader if activity.parent else None)
@@ -315,7 +316,8 @@ def _cancel_sign_ups(held: ActivityTransaction, going: Sequence[SignUp]) -> None
     by = held.writer.by
     asked = by.ref == SYSTEM.ref or by.can_somewhere(RUN_PERMISSION)  # at the counter the first is there herself
     held.notify_people(
-        (row.person, lottery.about(row), f"报名号{row.code}退掉了。") for row in (going[1:] if asked else going)
+        (row.person, format_sign_up_reference(row), f"报名号{row.code}退掉了。")
+        for row in (going[1:] if asked else going)
     )
     lottery.advance_lottery(held)
 

@@ -63,13 +63,19 @@ def _build_list_actions(by: Viewer) -> dict[str, Action]:
             said["founders"], form.cleaned_data["name"]
         )  # before she is asked who is meant
         row = actions.found_association(
-            about=form.about(), leader=resolve_person_field(form, "leader", by), by=by, now=timezone.now(), **said
+            about=form.to_association_profile(),
+            leader=resolve_person_field(form, "leader", by),
+            by=by,
+            now=timezone.now(),
+            **said,
         )
         return reverse("culture:association_keep", args=[row.number])
 
     def set_terms(form: association_forms.FilingRequirementsForm) -> None:
         step, key = form.cleaned_data["step"], form.cleaned_data["key"]
-        actions.set_filing_requirements(step=step, terms=form.terms(), by=by, now=timezone.now(), key=key)
+        actions.set_filing_requirements(
+            step=step, terms=form.to_filing_requirements(), by=by, now=timezone.now(), key=key
+        )
 
     offered = {
         "found": Action(

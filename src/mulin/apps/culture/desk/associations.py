@@ -140,7 +140,9 @@ def _build_member_actions(row: Association, by: Viewer, members: list[Person]) -
     found = {
         "describe": build(
             _("编辑资料"),
-            lambda form: actions.update_association(about=form.about(), based_on=form.cleaned_data["based_on"], **how),
+            lambda form: actions.update_association(
+                about=form.to_association_profile(), based_on=form.cleaned_data["based_on"], **how
+            ),
             partial(
                 association_forms.EditAssociationForm,
                 initial=told | {"based_on": actions.compute_association_version(row)},

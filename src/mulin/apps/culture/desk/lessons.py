@@ -92,7 +92,7 @@ def list_managed_lessons(request: Request) -> HttpResponse:
     def begin(form: lesson_forms.NewLessonForm) -> str:
         said = form.cleaned_data
         row = actions.create_lesson(
-            words=form.words(), place=said["place"], by=viewer, now=timezone.now(), key=said["key"]
+            words=form.to_lesson_content(), place=said["place"], by=viewer, now=timezone.now(), key=said["key"]
         )
         return reverse("culture:lesson_keep", args=[row.number])
 
@@ -156,7 +156,9 @@ def _build_lesson_actions(row: Lesson, by: Viewer, *, waits: bool) -> dict[str, 
     found = {
         "save": Action(
             _("编辑讲义"),
-            lambda form: actions.update_lesson_draft(words=form.words(), based_on=form.cleaned_data["based_on"], **how),
+            lambda form: actions.update_lesson_draft(
+                words=form.to_lesson_content(), based_on=form.cleaned_data["based_on"], **how
+            ),
             partial(lesson_forms.EditLessonForm, initial=words, courses=_list_selectable_courses(by, row.course_id)),
             offered=draft,
             note=_("草稿不公开。参与修改的人不能审核这一课。"),

@@ -64,7 +64,7 @@ class AssociationProfileForm(forms.Form):
         help_text=_("会公开，私人号码要先问本人。空着就写社区的电话。"),
     )
 
-    def about(self) -> AssociationProfile:
+    def to_association_profile(self) -> AssociationProfile:
         """Return the cleaned data as an association profile."""
         return AssociationProfile(**{name: self.cleaned_data[name] for name in AssociationProfileForm.base_fields})
 
@@ -173,7 +173,7 @@ class FilingRequirementsForm(forms.Form):
     source = forms.CharField(label=_("文件依据"), max_length=200, help_text=_("文件的名称、文号和第几条"))
     key = TokenField()
 
-    def terms(self) -> associations.FilingRequirements:
+    def to_filing_requirements(self) -> associations.FilingRequirements:
         """Return the cleaned data as filing requirements."""
         said = self.cleaned_data
         papers = tuple(dict.fromkeys(" ".join(line.split()) for line in said["papers"].splitlines() if line.strip()))

@@ -45,7 +45,7 @@ class LessonContentForm(forms.Form):
         super().__init__(*args, **kwargs)
         self.fields["course"].queryset = courses  # type: ignore[attr-defined]
 
-    def words(self) -> LessonContent:
+    def to_lesson_content(self) -> LessonContent:
         """Return the cleaned data as a lesson's content."""
         return LessonContent(**{name: self.cleaned_data[name] for name in LessonContentForm.base_fields})
 

@@ -71,7 +71,7 @@ class _ScheduleForm(_RoomChoiceForm):
 
     WHEN = ("day", "starts", "ends", "weeks", "room", "spot", "helpers")
 
-    def when(self) -> list[OccasionPlan]:
+    def list_planned_occasions(self) -> list[OccasionPlan]:
         """Return one planned occasion for each week."""
         data = self.cleaned_data
         days = [data["day"] + timedelta(weeks=week) for week in range(data.get("weeks") or 1)]
@@ -105,7 +105,7 @@ class _DescriptionForm(forms.Form):
 
     WORDS = ("title", "text", "needs", "rain_plan", "hope", "hoped")
 
-    def words(self) -> ActivityDescription:
+    def to_activity_description(self) -> ActivityDescription:
         """Return the cleaned data as an activity description."""
         return ActivityDescription(**{name: self.cleaned_data[name] for name in self.WORDS})
 
@@ -180,9 +180,9 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
         path = self.parent.place_path if self.parent else data.get("place")
         return {
             "kind": data["kind"],
-            "words": self.words(),
+            "words": self.to_activity_description(),
             "place": self.homes[path or get_community_path(group.place_path if group else "")],
-            "when": self.when(),
+            "when": self.list_planned_occasions(),
             "group": group,
             "leader": NameResolver(self.viewer, self.parent, runs=True).resolve_leader(self, "leader"),
             "parent": self.parent,
@@ -204,7 +204,7 @@ class EditActivityForm(ActivityActionForm, _DescriptionForm):
         """Return the new description and leader; an unchanged name keeps the current leader."""
         same = self.cleaned_data["leader"] == self.initial["leader"]
         leader = self.file.row.leader if same else self.names.resolve_leader(self, "leader")
-        return {"words": self.words(), "leader": leader, "key": self.cleaned_data["key"]}
+        return {"words": self.to_activity_description(), "leader": leader, "key": self.cleaned_data["key"]}
 
 
 class AddOccasionsForm(ActivityActionForm, _ScheduleForm):
@@ -228,7 +228,7 @@ class AddOccasionsForm(ActivityActionForm, _ScheduleForm):
 
     def arguments(self) -> dict[str, Any]:
         """Return the planned occasions and the form token."""
-        return {"when": self.when(), "key": self.cleaned_data["key"]}
+        return {"when": self.list_planned_occasions(), "key": self.cleaned_data["key"]}
 
 
 class MoveOccasionForm(AddOccasionsForm):
@@ -249,7 +249,7 @@ class MoveOccasionForm(AddOccasionsForm):
         data = self.cleaned_data
         return {
             "order": self.occasion and self.occasion.order,
-            "to": self.when()[0],
+            "to": self.list_planned_occasions()[0],
             "why": data["why"],
             "key": data["key"],
         }

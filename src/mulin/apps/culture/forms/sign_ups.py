@@ -51,7 +51,7 @@ class _ParticipantForm(ActivityActionForm):
             self.fields["who"].help_text = _("姓名，或者邻里卡的卡号；给自己报就空着")
             self.fields["who"].required = not self.viewer.person
 
-    def first(self) -> Person | GuestDetails | str:
+    def resolve_participant(self) -> Person | GuestDetails | str:
         """Return the person who signs up: the one named, or else the viewer."""
         if self.cleaned_data.get("who"):
             who = self.names.resolve_field(self, "who", self.cleaned_data["phone"])
@@ -93,7 +93,7 @@ class SignUpForm(_ParticipantForm):
     def arguments(self) -> dict[str, Any]:
         """Return the party, beginning with the person who signs up, and the chosen options."""
         data = self.cleaned_data
-        party = [self.first(), *self.names.resolve_names(data["others"], strangers=False)]
+        party = [self.resolve_participant(), *self.names.resolve_names(data["others"], strangers=False)]
         return {"party": party} | {
             name: data[name] for name in ("kept", "namesake", "same", "on_paper", "key") if name in data
         }
@@ -169,7 +169,7 @@ class ShiftSignUpForm(_ParticipantForm):
 
     def arguments(self) -> dict[str, Any]:
         """Return the helper and the shift; the shift of a part is booked under that part's number."""
-        said = {"people": [self.first()], "key": self.cleaned_data["key"]}
+        said = {"people": [self.resolve_participant()], "key": self.cleaned_data["key"]}
         if self.occasion:
             return said | {"order": self.occasion.order, "signed_on": self.cleaned_data.get("signed_on")}
         slot = next(slot for slot in self.file.slots if str(slot.row.uuid) == self.cleaned_data["shift"])

@@ -150,7 +150,7 @@ def show_activity(request: Request, number: str) -> HttpResponse:
     )
     if request.method == "POST" and not (writes or viewer.person):
         raise Http404
-    if steps.sent() and steps.bound:
+    if steps.handle_submission() and steps.bound:
         messages.success(request, _("报上了。"))
         if steps.bound.do == "come":
             return redirect(f"{request.path}?code={steps.result}")
@@ -181,7 +181,7 @@ def show_activity(request: Request, number: str) -> HttpResponse:
         "parties": parties,
         "asked": asked[:40],
         "unknown": asked and not any(party.head.code == code for party in parties),
-        "steps": steps.shown(
+        "steps": steps.build_displayed_forms(
             come=signs and row.traits.signs_up and file.open and (writes or not listed), help=signs and file.gaps
         ),
         "sums": sign_up_lists.compute_sign_up_totals(row) if row.traits.signs_up and file.open else None,

@@ -29,7 +29,7 @@ class DisplayedForm(NamedTuple):
 
 @dataclass
 class ActivityPageForms:
-    """The forms of an activity's page; after `sent()`, `result` holds the action's return value."""
+    """The forms of an activity's page; after `handle_submission()`, `result` holds the action's return value."""
 
     request: Request
     file: ActivityDetails
@@ -43,7 +43,7 @@ class ActivityPageForms:
         about = {"file": self.file, "viewer": self.request.viewer, "runs": self.runs}
         return DisplayedForm(do, label, form(*data, auto_id=f"{do}-%s", **about))  # type: ignore[arg-type]
 
-    def sent(self) -> bool:
+    def handle_submission(self) -> bool:
         """Run the action of the posted form, if any, and return whether it succeeded."""
         request, do = self.request, self.request.POST.get("do", "")
         if request.method != "POST":
@@ -59,7 +59,7 @@ class ActivityPageForms:
                 return True
         return False
 
-    def shown(self, **wanted: object) -> dict[str, DisplayedForm]:
+    def build_displayed_forms(self, **wanted: object) -> dict[str, DisplayedForm]:
         """Return the forms whose condition holds, and a refused form even if its condition no longer does."""
         bound = {self.bound.do: self.bound} if self.bound else {}
         return {do: bound.get(do) or self._build_form(do) for do, holds in wanted.items() if holds or do in bound}

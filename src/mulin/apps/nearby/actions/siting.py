@@ -43,7 +43,7 @@ def request_siting_study(
     wanted = Need.objects.filter(build_in_force_filter(to_local_date(now)), code=asked.need).first()
     if wanted is None:
         raise Refusal(_("请选要放什么。"))
-    return _create_study(rules.SITING, f"{wanted.name}放在哪里", asked.plain(), place=place, by=by, now=now, key=key)
+    return _create_study(rules.SITING, f"{wanted.name}放在哪里", asked.to_dict(), place=place, by=by, now=now, key=key)
 
 
 def request_room_plan(
@@ -53,7 +53,7 @@ def request_room_plan(
     require_permission_at(by, MAP_EDIT_PERMISSION, place.path)
     room_plans_rules.require_valid_room_question(asked)
     return _create_study(
-        rules.ROOMS, f"{place.name}的中心里放什么", asked.plain(), place=place, by=by, now=now, key=key
+        rules.ROOMS, f"{place.name}的中心里放什么", asked.to_dict(), place=place, by=by, now=now, key=key
     )
 
 

@@ -61,7 +61,7 @@ def start_room_plan(request: Request) -> HttpResponse:
             said = form.cleaned_data
             with refusal_as_form_error(form):
                 study = siting.request_room_plan(
-                    asked=form.question(), place=said["place"], by=viewer, now=now, key=said["key"]
+                    asked=form.to_room_plan_question(), place=said["place"], by=viewer, now=now, key=said["key"]
                 )
                 return redirect_to_study_progress(request, study)
     context = {"form": form, "placing": shown, "taking": taking, "taken": taken, "unknown": unknown}

@@ -156,7 +156,7 @@ def start_siting_study(request: Request) -> HttpResponse:
             said = form.cleaned_data
             with refusal_as_form_error(form):
                 study = siting.request_siting_study(
-                    asked=form.question(), place=said["place"], by=viewer, now=now, key=said["key"]
+                    asked=form.to_siting_question(), place=said["place"], by=viewer, now=now, key=said["key"]
                 )
                 return redirect_to_study_progress(request, study)
     context = {

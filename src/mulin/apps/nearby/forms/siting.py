@@ -51,7 +51,7 @@ class StudyForm(TokenForm):
             raise forms.ValidationError(_("请在地图上点一下；手写的话像 120.0101,30.0102 这样。"))
         return tuple(dict.fromkeys(f"{lon},{lat}" for lon, lat in points))
 
-    def question(self) -> SitingQuestion:
+    def to_siting_question(self) -> SitingQuestion:
         """Return the cleaned data as a siting question."""
         said = self.cleaned_data
         return SitingQuestion(said["need"], said["count"], said["who"], said["pace"], said["aim"], only=said["points"])
@@ -107,7 +107,7 @@ class CentreForm(TokenForm):
             raise forms.ValidationError(_("请在地图上点一下；手写的话像 120.0101,30.0102 这样。"))
         return points[0]
 
-    def question(self) -> RoomPlanQuestion:
+    def to_room_plan_question(self) -> RoomPlanQuestion:
         """Return the cleaned data as a room plan question."""
         said = self.cleaned_data
         wishes = tuple((code, said[code]) for code in ROOMS)

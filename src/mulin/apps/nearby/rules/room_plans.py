@@ -76,7 +76,7 @@ class RoomPlanQuestion:
     people: int = 0
     source: str = ""  # where the wishes were said: a survey, a meeting
 
-    def plain(self) -> dict[str, Any]:
+    def to_dict(self) -> dict[str, Any]:
         """Return the question as the dictionary stored in the register."""
         return {**asdict(self), "at": list(self.at), "wishes": dict(self.wishes)}
 
@@ -85,7 +85,7 @@ def parse_room_plan_question(plain: dict[str, Any]) -> RoomPlanQuestion:
     """Build a room plan's question from its stored dictionary.
 
     >>> asked = RoomPlanQuestion(5000, (1200000000, 300000000), (("reading", FIRST),))
-    >>> parse_room_plan_question(asked.plain()) == asked
+    >>> parse_room_plan_question(asked.to_dict()) == asked
     True
     """
     lon, lat = plain["at"]

@@ -54,7 +54,7 @@ class SitingQuestion:
     never: tuple[str, ...] = ()
     gone: tuple[str, ...] = ()
 
-    def plain(self) -> dict[str, Any]:
+    def to_dict(self) -> dict[str, Any]:
         """Return the question as the dictionary stored in the register."""
         return {name: list(value) if isinstance(value, tuple) else value for name, value in asdict(self).items()}
 
@@ -63,7 +63,7 @@ def parse_siting_question(plain: dict[str, Any]) -> SitingQuestion:
     """Build a siting question from its stored dictionary.
 
     >>> asked = SitingQuestion("canteen", must=("BG/GH/3/",))
-    >>> parse_siting_question(asked.plain()) == asked
+    >>> parse_siting_question(asked.to_dict()) == asked
     True
     """
     names = {field.name for field in fields(SitingQuestion)}

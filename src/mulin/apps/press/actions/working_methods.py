@@ -71,7 +71,7 @@ def create_method(*, card: MethodCard, place: Place, by: Viewer, now: datetime, 
         if earlier is not None:
             return _get_method_by_number(earlier)
         method = _open_method_thread(
-            writer, Method(place=place, content=canon.to_canonical_json(card.plain())), "method_written", {}
+            writer, Method(place=place, content=canon.to_canonical_json(card.to_dict())), "method_written", {}
         )
         idempotency.store_form_token_result(key, method.thread.number)
     return method
@@ -90,7 +90,7 @@ def copy_method(*, number: str, place: Place, by: Viewer, now: datetime) -> Meth
         earlier = original.copies.select_related("thread", "place").filter(place=place, home="").first()
         if earlier is not None:
             return earlier
-        taken = canon.to_canonical_json(replace(original.card, why="").plain())
+        taken = canon.to_canonical_json(replace(original.card, why="").to_dict())
         method = Method(place=place, came_from=original, content=taken, copied=original.content)
         return _open_method_thread(writer, method, "method_copied", {"from": number})
 
@@ -117,7 +117,7 @@ def update_method(*, number: str, card: MethodCard, based_on: int, by: Viewer, n
     with write_to_register(by=by, now=now) as writer:
         method = lock_method(number, by, WRITE)
         require(not method.home, _("这是别处的工作法，不能改。可以学过来，再改成适合这里的。"))
-        content = canon.to_canonical_json(card.plain())
+        content = canon.to_canonical_json(card.to_dict())
         if content == method.content:
             return method
         if method.revision != based_on:
@@ -182,8 +182,12 @@ def _store_imported_method(
     if known is not None and (not known.home or known.revision >= sent.revision):
         return known
     method = known or Method(uuid=sent.uuid, place=place, came_from=above)
-    method.content, method.revision, method.home = canon.to_canonical_json(sent.card.plain()), sent.revision, sent.home
-    method.copied = canon.to_canonical_json(sent.copied.plain()) if sent.copied else ""
+    method.content, method.revision, method.home = (
+        canon.to_canonical_json(sent.card.to_dict()),
+        sent.revision,
+        sent.home,
+    )
+    method.copied = canon.to_canonical_json(sent.copied.to_dict()) if sent.copied else ""
     method.brought = canon.to_canonical_json([asdict(figure) for figure in sent.figures])
     if known is None:
         return _open_method_thread(

@@ -58,7 +58,7 @@ def start_article(request: Request) -> HttpResponse:
         data = form.cleaned_data
         with refusal_as_form_error(form):
             row = articles.create_article(
-                said=form.said(), place=data["place"], by=viewer, now=timezone.now(), key=data["key"]
+                said=form.to_article_content(), place=data["place"], by=viewer, now=timezone.now(), key=data["key"]
             )
             messages.success(request, _("草稿已保存。"), extra_tags="draft-article-new")
             return redirect("press:write", number=row.thread.number)
@@ -76,12 +76,16 @@ def edit_article_draft(request: Request, row: Article) -> HttpResponse:
     """Show or save a draft article in the editor; the `send` button also submits it for review."""
     number, known, theirs = row.thread.number, article_display.build_markup_vocabulary(row.place_path), None
     form = ArticleForm(
-        request.POST if request.method == "POST" else None, names=known, initial=ArticleForm.words(row, known)
+        request.POST if request.method == "POST" else None,
+        names=known,
+        initial=ArticleForm.build_initial_data(row, known),
     )
     if form.is_valid():
         by, now, based_on = request.viewer, timezone.now(), form.cleaned_data["based_on"] or 0
         with refusal_as_form_error(form) as tried:
-            articles.update_article_draft(uuid=row.uuid, said=form.said(), based_on=based_on, by=by, now=now)
+            articles.update_article_draft(
+                uuid=row.uuid, said=form.to_article_content(), based_on=based_on, by=by, now=now
+            )
             if "send" in request.POST:
                 article_review.submit_article_for_review(uuid=row.uuid, by=by, now=now)
             said = _("已提交，等另一位同事审核。") if "send" in request.POST else _("草稿已保存。")
@@ -107,7 +111,9 @@ def edit_published_article(request: Request, number: str) -> HttpResponse:
         raise Http404
     known = article_display.build_markup_vocabulary(row.place_path)
     form, theirs = (
-        ArticleCorrectionForm(request.POST or None, names=known, initial=ArticleCorrectionForm.words(row, known)),
+        ArticleCorrectionForm(
+            request.POST or None, names=known, initial=ArticleCorrectionForm.build_initial_data(row, known)
+        ),
         None,
     )
     if request.method == "POST" and form.is_valid():
@@ -115,7 +121,7 @@ def edit_published_article(request: Request, number: str) -> HttpResponse:
         with refusal_as_form_error(form) as tried:
             articles.correct_article(
                 uuid=row.uuid,
-                said=form.said(),
+                said=form.to_article_content(),
                 correction=data["correction"],
                 based_on=data["based_on"] or 0,
                 by=request.viewer,

@@ -317,7 +317,7 @@ def edit_issue_piece(request: Request, uuid: UUID, slot: UUID) -> HttpResponse:
                 actions.update_issue_slot(
                     uuid=uuid,
                     slot=slot,
-                    edit=form.edit(),
+                    edit=form.to_piece_edit(),
                     version=data["version"],
                     by=viewer,
                     now=now,

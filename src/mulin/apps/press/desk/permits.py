@@ -46,7 +46,7 @@ def list_printing_permits(request: Request) -> HttpResponse:
     enter = Action(
         _("登记许可"),
         lambda form: actions.create_printing_permit(
-            permit=form.permit(), by=viewer, now=now, key=form.cleaned_data["key"]
+            permit=form.build_permit(), by=viewer, now=now, key=form.cleaned_data["key"]
         ),
         partial(PermitForm, places=list_permitted_places(viewer, PUBLISH)),
         note=_("许可的内容印在报纸上。登记错了，停用以后重新登记。"),

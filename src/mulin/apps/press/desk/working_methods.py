@@ -124,7 +124,7 @@ def start_method(request: Request) -> HttpResponse:
     def write(form: NewMethodForm) -> str:
         said = form.cleaned_data
         row = actions.create_method(
-            card=form.card(), place=said["place"], by=request.viewer, now=timezone.now(), key=said["key"]
+            card=form.to_method_card(), place=said["place"], by=request.viewer, now=timezone.now(), key=said["key"]
         )
         return reverse("press:method_desk", args=[row.thread.number])
 
@@ -165,7 +165,7 @@ def _build_method_actions(viewer: Viewer, row: Method) -> dict[str, Action]:
     publishes, shown = gate.has_permission(viewer, PUBLISH, row), row.state == rules.SHOWN
 
     def edit(form: MethodForm) -> None:
-        actions.update_method(card=form.card(), based_on=form.cleaned_data["based_on"] or 0, **how)
+        actions.update_method(card=form.to_method_card(), based_on=form.cleaned_data["based_on"] or 0, **how)
         if form.cleaned_data.get("show"):
             actions.publish_method(**how)
 

@@ -63,13 +63,13 @@ class ArticleForm(forms.Form):
             self.blocks = parse_article_markup(text, self.names)
         return text
 
-    def said(self) -> ArticleContent:
-        """Return the cleaned data as a `ArticleContent`."""
+    def to_article_content(self) -> ArticleContent:
+        """Return the cleaned data as an `ArticleContent`."""
         names = ("title", "kind", "section", "title_en", "deck", "byline", "until")
         return ArticleContent(blocks=self.blocks, **{name: self.cleaned_data[name] for name in names})
 
     @staticmethod
-    def words(article: Article, names: MarkupVocabulary) -> dict[str, Any]:
+    def build_initial_data(article: Article, names: MarkupVocabulary) -> dict[str, Any]:
         """Return the form's initial data for an existing article."""
         same = {name: getattr(article, name) for name in ("kind", "title", "title_en", "deck", "byline", "section")}
         last = to_local_date(article.expire_at - timedelta(minutes=1)) if article.expire_at else None
@@ -95,11 +95,11 @@ class ArticleCorrectionForm(ArticleForm):
     field_order = ("correction",)
 
     @staticmethod
-    def words(article: Article, names: MarkupVocabulary) -> dict[str, Any]:
+    def build_initial_data(article: Article, names: MarkupVocabulary) -> dict[str, Any]:
         """Return an article's initial form data, without the lines of photos removed since."""
         there = set(article.photos.values_list("number", flat=True))
         left = [block for block in article.parts if not isinstance(block, Picture) or block.photo in there]
-        return {**ArticleForm.words(article, names), "text": format_article_markup(left, names)}
+        return {**ArticleForm.build_initial_data(article, names), "text": format_article_markup(left, names)}
 
 
 class PraiseForm(forms.Form):

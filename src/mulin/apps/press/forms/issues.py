@@ -106,7 +106,7 @@ class SlotForm(forms.Form):
         usual = _("原来的：%(n)s") % {"n": slot.offered_weight}
         self.fields["weight"].choices = [("", usual), *((n, n) for n in range(LEAD_WEIGHT, 0, -1))]  # type: ignore[attr-defined]
 
-    def edit(self) -> PieceEdit:
+    def to_piece_edit(self) -> PieceEdit:
         """Return the editor's decisions; a text left unchanged keeps following its source."""
         said = {name: self.cleaned_data[name] for name in PieceEdit.__dataclass_fields__}
         for name in ("title", "deck", "text"):

@@ -35,6 +35,6 @@ class PermitForm(PlaceChoicesMixin):
     )
     key = TokenField(max_length=60, required=False)
 
-    def permit(self) -> Permit:
+    def build_permit(self) -> Permit:
         """Return the cleaned data as an unsaved permit."""
         return Permit(**{name: value for name, value in self.cleaned_data.items() if name != "key"})

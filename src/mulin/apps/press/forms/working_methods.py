@@ -64,9 +64,9 @@ class MethodForm(forms.Form):
     @staticmethod
     def build_initial_data(card: MethodCard, revision: int) -> dict[str, Any]:
         """Return the form's initial data for a method's card."""
-        return {**card.plain(), "steps": "\n".join(card.steps), "based_on": revision}
+        return {**card.to_dict(), "steps": "\n".join(card.steps), "based_on": revision}
 
-    def card(self) -> MethodCard:
+    def to_method_card(self) -> MethodCard:
         """Return the cleaned data as a method's card."""
         said = self.cleaned_data
         steps = tuple(line.strip() for line in said["steps"].splitlines() if line.strip())

@@ -44,22 +44,22 @@ class ExportedMethod:
     copied: MethodCard | None = None
     figures: tuple[ExportedFigure, ...] = ()
 
-    def plain(self) -> dict[str, Any]:
+    def to_dict(self) -> dict[str, Any]:
         """Return the method as the dictionary written to the file."""
         return {
             "uuid": self.uuid,
             "revision": self.revision,
             "came_from": self.came_from,
             "home": self.home,
-            "card": self.card.plain(),
-            "copied": self.copied.plain() if self.copied else None,
+            "card": self.card.to_dict(),
+            "copied": self.copied.to_dict() if self.copied else None,
             "figures": [asdict(figure) for figure in self.figures],
         }
 
 
 def dump_method_file(cards: Sequence[ExportedMethod], *, made: date) -> bytes:
     """Serialise a working method, then its ancestors, as readable JSON with a check code."""
-    body = {"format": FORMAT, "version": VERSION, "made": made.isoformat(), "cards": [one.plain() for one in cards]}
+    body = {"format": FORMAT, "version": VERSION, "made": made.isoformat(), "cards": [one.to_dict() for one in cards]}
     whole = body | {"code": canon.compute_check_code(canon.to_canonical_json(body))}
     return (json.dumps(whole, ensure_ascii=False, indent=1) + "\n").encode()
 

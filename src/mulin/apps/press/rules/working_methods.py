@@ -45,7 +45,7 @@ class MethodCard:
     figures: tuple[str, ...] = ()
     why: str = ""
 
-    def plain(self) -> dict[str, Any]:
+    def to_dict(self) -> dict[str, Any]:
         """Return the card as the dictionary that is stored and exported."""
         return {name: list(value) if isinstance(value, tuple) else value for name, value in asdict(self).items()}
 
@@ -54,7 +54,7 @@ def parse_method_card(plain: Mapping[str, Any]) -> MethodCard:
     """Build a method's card from its stored dictionary.
 
     >>> card = MethodCard("三会", "没有人听", ("谈", "议", "评"), "书记", "不花钱", "办成了")
-    >>> parse_method_card(card.plain()) == card
+    >>> parse_method_card(card.to_dict()) == card
     True
     """
     names = {field.name for field in fields(MethodCard)}

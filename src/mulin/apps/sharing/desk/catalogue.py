@@ -122,7 +122,7 @@ def add_to_stock(request: Request, uuid: UUID) -> HttpResponse:
                 _report_added_copy(
                     request,
                     cataloguing.add_catalogue_item(
-                        facts=ItemDetails(**form.facts()), station=station, by=viewer, now=now, **more
+                        facts=ItemDetails(**form.get_catalogue_details()), station=station, by=viewer, now=now, **more
                     ),
                 )
                 return redirect("sharing:add", uuid)
@@ -190,7 +190,7 @@ def edit_catalogue_item(request: Request, uuid: UUID) -> HttpResponse:
         return form
 
     def change_item(form: ItemForm) -> None:
-        facts = replace(get_item_details(item), **form.facts())
+        facts = replace(get_item_details(item), **form.get_catalogue_details())
         cataloguing.update_catalogue_item(
             item=item, facts=facts, picture=form.cleaned_data["picture"], by=viewer, now=now
         )

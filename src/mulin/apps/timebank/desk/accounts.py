@@ -293,7 +293,7 @@ def _submit_redemption(request: Request, person: Person, form: CardUseForm) -> s
         {name: form.cleaned_data[name] for name in ("service", "words", "key")},
     )
     holder = accounts.get_or_open_account_atomically(person, by=by, now=now)
-    row = redemptions.redeem_hours(holder=holder, minutes=form.whole(), by=by, now=now, **said)
+    row = redemptions.redeem_hours(holder=holder, minutes=form.get_total_minutes(), by=by, now=now, **said)
     return reverse("timebank:help", args=[row.uuid])
 
 
@@ -302,14 +302,14 @@ def _submit_card_use(what: str, person: Person, by: Viewer, form: CardUseForm) -
     now, data, card = timezone.now(), form.cleaned_data, reverse("timebank:account", args=[person.uuid])
     if what == "donate":
         holder = accounts.get_or_open_account_atomically(person, by=by, now=now)
-        transfers.donate_to_pool(holder=holder, minutes=form.whole(), by=by, now=now, key=data["key"])
+        transfers.donate_to_pool(holder=holder, minutes=form.get_total_minutes(), by=by, now=now, key=data["key"])
         return card
     applications.create_card_application(
         person=person,
         kind=what,
         minutes=compute_expired_minutes(accounts.get_or_open_account_atomically(person, by=by, now=now).account, now)
         if what == "lapse"
-        else form.whole(),
+        else form.get_total_minutes(),
         to=resolve_person_field(form, "to", by) if data.get("to") else None,
         relation=data.get("relation", ""),
         words=data.get("words", ""),

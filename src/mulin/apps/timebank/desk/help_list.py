@@ -174,7 +174,13 @@ def arrange_help(request: Request) -> HttpResponse:
             else None
         )
         said = helping.HelpPlan(
-            data["service"], helper, served, *form.span(), data["from_card"], data["risky"], data["insurance"]
+            data["service"],
+            helper,
+            served,
+            *form.get_start_and_end(),
+            data["from_card"],
+            data["risky"],
+            data["insurance"],
         )
         # Help for the community itself has no recipient, so it belongs to the worker's own place.
         path = (

@@ -123,7 +123,7 @@ def _build_step_actions(request: Request, row: Help, now: datetime) -> dict[str,
     credited = _("时长记入志愿者的储蓄卡，此后只能更正。")
 
     def record_times(form: HelpSlipForm) -> None:
-        (began, ended), data = form.span(), form.cleaned_data
+        (began, ended), data = form.get_start_and_end(), form.cleaned_data
         helping.record_help_given(
             began=began, ended=ended, signed=data["signed"], late_why=data.get("late_why", ""), **how
         )
@@ -217,7 +217,7 @@ def _build_correction_actions(viewer: Viewer, row: Help, now: datetime) -> dict[
     names = {side: getattr(getattr(row, side), "name", "") for side in ("helper", "served")}
 
     def correct_times(form: HelpTimesForm) -> None:
-        began, ended = form.span()
+        began, ended = form.get_start_and_end()
         corrections.correct_help_times(began=began, ended=ended, **how)
 
     def correct_people(form: HelpPeopleForm) -> None:

@@ -25,7 +25,7 @@ def manage_rule_sets(request: Request) -> HttpResponse:
     """Show the time bank's rule sets with their dates and sources, and a form to adopt new rules."""
     choose = Action(
         _("更换规则"),
-        lambda form: rule_sets.adopt_rule_pack(by=request.viewer, now=timezone.now(), **form.said()),
+        lambda form: rule_sets.adopt_rule_pack(by=request.viewer, now=timezone.now(), **form.get_rule_set_kwargs()),
         RuleSetForm,
         note=_("规则公开，从生效日期起适用；以前的时长仍按以前的规则。"),
         icon="scale",

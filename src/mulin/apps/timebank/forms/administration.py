@@ -69,7 +69,7 @@ class RuleSetForm(forms.Form):
         super().__init__(*args, **kwargs)
         self.fields["pack"].choices = [(code, pack.title) for code, pack in load_rule_packs().items()]  # type: ignore[attr-defined]
 
-    def said(self) -> dict[str, Any]:
+    def get_rule_set_kwargs(self) -> dict[str, Any]:
         """Return the cleaned data, with the sub-district's own figures converted to the ledger's units."""
         data = self.cleaned_data
         own = {figure: data[name] * unit for name, (figure, unit) in FIGURES.items() if data[name]}

@@ -69,7 +69,7 @@ class CardUseForm(forms.Form):
             self.fields["to"].label, self.fields["to"].help_text = _("亲属的卡号"), _("印在亲属的爱心储蓄卡上")
             self.fields["relation"].label = _("是您的")
 
-    def whole(self) -> int:
+    def get_total_minutes(self) -> int:
         """Return the entered hours and minutes as a number of minutes."""
         return int(self.cleaned_data.get("hours", 0)) * 60 + int(self.cleaned_data.get("minutes", 0))
 

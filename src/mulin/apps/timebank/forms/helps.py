@@ -48,7 +48,7 @@ class HelpTimesForm(forms.Form):
         begin, end = first.astimezone(ZONE), last.astimezone(ZONE)
         return cls(data, initial={"day": begin.date(), "starts": begin.time(), "ends": end.time()})
 
-    def span(self) -> tuple[datetime, datetime]:
+    def get_start_and_end(self) -> tuple[datetime, datetime]:
         """Return the start and end datetimes; 20:00 to 06:00 ends next morning, but 10:00 to 09:00 is a typo."""
         data = self.cleaned_data
         first, last = (datetime.combine(data["day"], data[name], tzinfo=ZONE) for name in ("starts", "ends"))

@@ -109,7 +109,7 @@ def _handle_help_button(what: str, row: Help, form: HelpTimesForm, by: Viewer) -
     elif what == "drop":
         helping.cancel_help(row=row, by=by, now=now)
     elif form.is_valid():
-        began, ended = form.span()
+        began, ended = form.get_start_and_end()
         helping.record_help_given(row=row, began=began, ended=ended, by=by, now=now)
     else:
         raise Refusal(_("请写清楚哪天、几点到几点。"))

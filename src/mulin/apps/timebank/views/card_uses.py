@@ -26,12 +26,12 @@ def _submit_own_card_use(what: str, person: Person, form: CardUseForm, request: 
     by, now, data = request.viewer, timezone.now(), form.cleaned_data
     if what == "donate":
         holder = get_own_card(person)
-        transfers.donate_to_pool(holder=holder, minutes=form.whole(), by=by, now=now, key=data["key"])
+        transfers.donate_to_pool(holder=holder, minutes=form.get_total_minutes(), by=by, now=now, key=data["key"])
         return _("捐进公益时间池了，谢谢您。")
     applications.create_card_application(
         person=person,
         kind=what,
-        minutes=form.whole(),
+        minutes=form.get_total_minutes(),
         to=get_relative_by_card(data["to"]) if "to" in data else None,
         relation=data.get("relation", ""),
         service=data.get("service", ""),
