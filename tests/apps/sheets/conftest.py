@@ -1,4 +1,4 @@
-"""Fixtures of `sheets`: the twelve residents of `tests.sample_residents` in two grids, and the desks of a worker and the office."""
+"""Fixtures of `sheets`: the twelve sample residents in two grids, and a worker's and the office's desks."""
 
 from __future__ import annotations
 

@@ -12,7 +12,7 @@ from django.test import Client
 from mulin.apps.surveys.actions import answers
 from mulin.apps.surveys.actions.answers import FilledForm
 from mulin.apps.surveys.models import Survey, SurveyAnswer
-from mulin.apps.surveys.queries import surveys as asking
+from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.apps.surveys.rules import questions as rules
 from mulin.core.gate import ANONYMOUS
 from mulin.core.records.days import to_local_date
@@ -185,7 +185,7 @@ def test_who_wants_to_change_her_answer_rings_up_and_it_is_changed(world: World,
     assert 'name="instead"' in refused
     assert 'name="instead"' not in client.get(at).content.decode()
     assert client.post(at, {**typed, "instead": "on"}).status_code == 302
-    assert asking.list_valid_answers(survey).get().values == '{"q1":[2]}'
+    assert survey_queries.list_valid_answers(survey).get().values == '{"q1":[2]}'
 
 
 @pytest.mark.django_db(transaction=True)

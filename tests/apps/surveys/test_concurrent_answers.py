@@ -16,7 +16,7 @@ from django.test.utils import CaptureQueriesContext
 from mulin.apps.surveys.actions import answers, lifecycle
 from mulin.apps.surveys.actions.answers import FilledForm
 from mulin.apps.surveys.models import SurveyAnswer
-from mulin.apps.surveys.queries import surveys as asking
+from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.apps.surveys.rules import questions as rules
 from mulin.core.gate import ANONYMOUS
 from mulin.core.refusals import Refusal
@@ -72,10 +72,10 @@ def at_once(many: int) -> None:
 
     assert Counter(one for each in said for one in each) == {"kept": many, "refused": twice}
     assert SurveyAnswer.objects.values("invitation").distinct().count() == SurveyAnswer.objects.count() == many
-    assert {row["stratum"]: row["answered"] for row in asking.count_outcomes_by_stratum(survey)} == dict(
+    assert {row["stratum"]: row["answered"] for row in survey_queries.count_outcomes_by_stratum(survey)} == dict(
         Counter(survey.invitations.values_list("stratum", flat=True))
     )
-    assert asking.count_answers_by_age(survey) == Counter(age for _code, age, _choice in work)
+    assert survey_queries.count_answers_by_age(survey) == Counter(age for _code, age, _choice in work)
     kept = [json.loads(values)["q1"][0] for values in SurveyAnswer.objects.values_list("values", flat=True)]
     assert Counter(kept) == Counter(choice for _code, _age, choice in work)
 

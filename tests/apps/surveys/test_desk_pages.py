@@ -12,7 +12,7 @@ from django.utils import timezone
 from mulin.apps.surveys.actions import answers
 from mulin.apps.surveys.actions.answers import FilledForm
 from mulin.apps.surveys.models import Survey
-from mulin.apps.surveys.queries import surveys as asking
+from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.apps.voice.models import Voice
 from mulin.core.gate import ANONYMOUS
 from mulin.core.records.days import to_local_date
@@ -63,7 +63,13 @@ def test_a_question_is_deleted_only_after_its_page_has_named_it(world: World, of
     assert "删除“家里最需要什么" in office.get(f"{at}?do=remove&question=q1").text
     assert office.get(f"{at}?do=remove&question=q99")["Location"] == at
     office.post(f"{at}?do=remove&question=q1")
-    assert [one.key for one in asking.list_survey_questions(Survey.objects.get())] == ["q2", "q3", "q4", "q5", "q7"]
+    assert [one.key for one in survey_queries.list_survey_questions(Survey.objects.get())] == [
+        "q2",
+        "q3",
+        "q4",
+        "q5",
+        "q7",
+    ]
 
 
 def test_a_worker_is_offered_nothing_that_only_its_leader_may_do(world: World, office: Client) -> None:

@@ -12,8 +12,8 @@ from django.utils import timezone
 from mulin.apps.surveys.actions import answers, lifecycle, sampling
 from mulin.apps.surveys.actions.answers import FilledForm
 from mulin.apps.surveys.models import Survey
-from mulin.apps.surveys.queries import sampling_frame as frames
-from mulin.apps.surveys.queries import surveys as asking
+from mulin.apps.surveys.queries import sampling_frame
+from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.core.gate import ANONYMOUS
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
@@ -49,7 +49,15 @@ def test_a_question_moves_up_but_not_before_the_one_it_hangs_on(world: World, of
         office.post(do, {"question": "q6"})
     assert "不能移到它前面" in office.post(do, {"question": "q6"}, follow=True).content.decode()
     survey.refresh_from_db()
-    assert [one.key for one in asking.list_survey_questions(survey)] == ["q1", "q6", "q2", "q3", "q4", "q5", "q7"]
+    assert [one.key for one in survey_queries.list_survey_questions(survey)] == [
+        "q1",
+        "q6",
+        "q2",
+        "q3",
+        "q4",
+        "q5",
+        "q7",
+    ]
 
 
 def test_people_get_some_days_more_and_never_fewer(world: World, office: Client) -> None:
@@ -72,7 +80,7 @@ def test_a_slip_of_the_pen_is_put_right_at_the_desk(world: World, office: Client
     assert "最多改几个字" in office.post(at, {**sent, "text1": "带孩子和修东西"}).content.decode()
     assert office.post(at, sent).status_code == 302
     survey.refresh_from_db()
-    assert asking.list_survey_questions(survey)[0].label == "家里最须要什么？"
+    assert survey_queries.list_survey_questions(survey)[0].label == "家里最须要什么？"
 
 
 def test_doors_still_to_be_knocked_at_stand_first(world: World) -> None:
@@ -83,7 +91,7 @@ def test_doors_still_to_be_knocked_at_stand_first(world: World) -> None:
     answers.record_survey_answer(number=number, code=first, filled=filled, door="web", by=ANONYMOUS, now=later(days=2))
     last = survey.invitations.last()
     sampling.record_visit_outcome(pk=last.pk, outcome="refused", by=world.clerk, now=later(days=2))
-    assert [row.outcome for row in frames.list_sample_invitations(world.clerk, survey)] == [
+    assert [row.outcome for row in sampling_frame.list_sample_invitations(world.clerk, survey)] == [
         "waiting",
         "waiting",
         "refused",

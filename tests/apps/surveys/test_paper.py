@@ -12,8 +12,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from PIL import Image
 
 from mulin.apps.surveys.models import Invitation
-from mulin.apps.surveys.queries import results
-from mulin.apps.surveys.queries import sampling_frame as frames
+from mulin.apps.surveys.queries import results, sampling_frame
 from mulin.apps.surveys.queries.surveys import get_invitation_code
 from mulin.core.records import qr_reading
 from mulin.engines import typeset
@@ -40,18 +39,18 @@ def test_each_form_says_on_its_strip_to_which_door_it_is_brought(
 ) -> None:
     surveys.homes(3)
     survey = surveys.drawn(world, 6)
-    first = frames.list_sample_invitations(world.worker, survey)[0]
+    first = sampling_frame.list_sample_invitations(world.worker, survey)[0]
     Invitation.objects.filter(pk=first.pk).update(outcome="answered")
     printed: list[Any] = []
     whole = typeset.sheet
     monkeypatch.setattr(typeset, "sheet", lambda name, pieces: printed.extend(pieces) or whole(name, pieces))
     client = signed_in("gh-worker", "worker", world.gh)
     client.post(f"/desk/survey/{survey.thread.number}/forms/", {"page": "1", "paper": paper})
-    waiting = frames.list_sample_invitations(world.worker, survey).filter(outcome="waiting")
+    waiting = sampling_frame.list_sample_invitations(world.worker, survey).filter(outcome="waiting")
     assert [(one.to, one.code) for one in printed] == [
         (row.household.door.title, get_invitation_code(row)) for row in waiting
     ]
-    assert len(printed) == frames.list_sample_invitations(world.worker, survey).count() - 1, (
+    assert len(printed) == sampling_frame.list_sample_invitations(world.worker, survey).count() - 1, (
         "who has answered gets no second form"
     )
 
@@ -106,7 +105,7 @@ def test_a_photo_of_a_form_leads_to_the_stack_with_its_code(
     client = signed_in("gh-worker", "worker", world.gh)
     printed = client.post(f"/desk/survey/{number}/forms/", {"page": "1", "paper": paper}).content
     photo = photographed_page(printed, tmp_path, turned=turned)
-    first = frames.list_sample_invitations(world.worker, survey).first()
+    first = sampling_frame.list_sample_invitations(world.worker, survey).first()
     assert qr_reading.read_qr_codes(photo) == [
         f"http://testserver/survey/{number}/answer/#{get_invitation_code(first)}"
     ]

@@ -11,7 +11,7 @@ from django.test import Client
 from mulin.apps.surveys.actions import lifecycle
 from mulin.apps.surveys.actions.lifecycle import compute_text_sha256
 from mulin.apps.surveys.models import Survey, SurveyAnswer
-from mulin.apps.surveys.queries import results as survey_shown
+from mulin.apps.surveys.queries import results as result_queries
 from mulin.apps.surveys.queries.surveys import list_population_figures, weight_sample_answers
 from mulin.apps.surveys.rules import results as survey_results
 from mulin.apps.surveys.rules.questions import Question
@@ -60,15 +60,15 @@ def test_too_few_answers_are_not_worked_out(world: World) -> None:
     ("band", "said"), [("≤5", "5 次和以下"), ("6-10", "6 到 10 次"), ("≥19", "19 次和以上"), ("0", "0 次")]
 )
 def test_a_band_of_numbers_reads_as_one_says_it(band: str, said: str) -> None:
-    assert survey_shown.format_number_band(band, "次") == said
+    assert result_queries.format_number_band(band, "次") == said
 
 
 def test_doubt_is_said_in_plain_words() -> None:
     sure = {"label": "", "count": 99, "permille": 623, "points": 6, "low": 561, "high": 682, "sure": True}
-    assert survey_shown.describe_margin_of_error(sure) == "上下 6 个点"
-    assert survey_shown.describe_margin_of_error(sure | {"permille": 20, "low": 8, "high": 51}) == "在 0% 到 6% 之间"
-    assert "看个大概" in survey_shown.describe_margin_of_error(sure | {"sure": False})
-    assert not survey_shown.describe_margin_of_error({"label": "", "count": 99, "permille": 623})
+    assert result_queries.describe_margin_of_error(sure) == "上下 6 个点"
+    assert result_queries.describe_margin_of_error(sure | {"permille": 20, "low": 8, "high": 51}) == "在 0% 到 6% 之间"
+    assert "看个大概" in result_queries.describe_margin_of_error(sure | {"sure": False})
+    assert not result_queries.describe_margin_of_error({"label": "", "count": 99, "permille": 623})
 
 
 def test_a_table_leaves_out_answers_and_groups_of_which_nothing_may_be_shown(done: Survey) -> None:
@@ -82,7 +82,7 @@ def test_a_table_leaves_out_answers_and_groups_of_which_nothing_may_be_shown(don
         }
     }
     done.results = json.dumps(results)
-    cross = survey_shown.list_question_results(done)[0].crosses[0]
+    cross = result_queries.list_question_results(done)[0].crosses[0]
     assert cross.heads == [("35 到 59 岁", 30)]
     assert cross.rows == [("吃饭", [(61, "35 到 59 岁")]), ("看病", [(39, "35 到 59 岁")])]
     assert cross.less

@@ -15,7 +15,7 @@ from django.utils import timezone
 from mulin.apps.surveys.actions import answers, editing, lifecycle, sampling
 from mulin.apps.surveys.actions.answers import FilledForm
 from mulin.apps.surveys.models import Invitation, Survey, SurveyAnswer, SurveyWords
-from mulin.apps.surveys.queries import surveys as asking
+from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.apps.voice.models import Voice
 from mulin.core.access.models import Login
 from mulin.core.gate import ANONYMOUS, Viewer
@@ -53,7 +53,7 @@ def test_three_doors_lead_into_one_count(world: World, survey: Survey) -> None:
     say(survey, codes[-1].lower().replace("-", " "))
     say(survey, own[0], Door.PAPER, by=world.worker)
     say(survey, own[1], Door.PHONE, by=world.worker, proxy=True)
-    counts = asking.count_survey_responses(survey)
+    counts = survey_queries.count_survey_responses(survey)
     assert counts.by_door == {"web": 1, "paper": 1, "phone": 1}
     assert (counts.asked, counts.answered, counts.waiting) == (24, 3, 21)
     assert SurveyAnswer.objects.get(door=Door.PHONE).by == world.worker.ref
@@ -77,7 +77,7 @@ def test_her_own_answer_replaces_what_was_given_for_her_and_not_the_other_way(wo
     assert own is not None
     first.refresh_from_db()
     assert first.replaced_at == later(days=2)
-    assert [row.pk for row in asking.list_valid_answers(survey)] == [own.pk]
+    assert [row.pk for row in survey_queries.list_valid_answers(survey)] == [own.pk]
     with pytest.raises(Refusal):
         say(survey, code, Door.PHONE, by=world.clerk, proxy=True)
 
@@ -130,8 +130,8 @@ def test_questions_stand_once_open_but_a_slip_of_the_pen_is_put_right(world: Wor
         worded(number, "家里最需要什么？", "吃饭", "看病", "有人说话", by=world.clerk)
     worded(number, "家里最须要什么？", "吃饭", "看病", "有人说说话", by=world.clerk)
     survey.refresh_from_db()
-    assert asking.list_survey_questions(survey)[0].label == "家里最须要什么？"
-    assert asking.list_survey_questions(survey)[0].options[2] == "有人说说话"
+    assert survey_queries.list_survey_questions(survey)[0].label == "家里最须要什么？"
+    assert survey_queries.list_survey_questions(survey)[0].options[2] == "有人说说话"
     assert survey.wording == 2
     said = [json.loads(entry.payload)["was"] for entry in Entry.objects.filter(verb="survey_corrected").order_by("seq")]
     assert said == ["家里最需要什么？", "有人说话"]

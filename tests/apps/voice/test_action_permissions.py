@@ -272,7 +272,9 @@ def test_answering(s: Scene) -> None:
     {
         evaluations.record_call_attempt: "voice.judge",
         evaluations.record_evaluation: "voice.judge but not unit or unit's officer or recorder",
-        speaker_corrections.remove_misattributed_evaluation: "voice.judge and matter.steer or caller and voice.judge but not unit",
+        speaker_corrections.remove_misattributed_evaluation: (
+            "voice.judge and matter.steer or caller and voice.judge but not unit"
+        ),
         evaluations.reopen_closed_matter: OWN,
     }
 )

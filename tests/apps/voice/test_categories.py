@@ -12,7 +12,7 @@ from django.http import Http404
 
 from mulin.apps.voice.actions import categories, classifier_training, intake
 from mulin.apps.voice.models import Category, Decision, Learnt, Matter
-from mulin.apps.voice.queries import categories as known
+from mulin.apps.voice.queries import categories as category_queries
 from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
 from mulin.core import jobs
 from mulin.core.gate import SYSTEM, Grant, Viewer
@@ -55,13 +55,13 @@ def lesson(world: World, count: int = 24) -> list[Matter]:
 
 
 def test_a_new_installation_knows_the_usual_ones_and_their_words(world: World) -> None:
-    assert list(known.get_current_category_names()) == [usual.code for usual in DEFAULT_CATEGORIES]
-    best = known.suggest_categories("我家楼下停车位总被电动车占着，车都开不出来")
+    assert list(category_queries.get_current_category_names()) == [usual.code for usual in DEFAULT_CATEGORIES]
+    best = category_queries.suggest_categories("我家楼下停车位总被电动车占着，车都开不出来")
     assert len(best) == 3
     assert best[0].code == "parking"
     assert any(word in "停车位 电动车" for word in best[0].words)
     assert not any(one.sure for one in best), "nothing is certain before anything was learnt"
-    assert known.suggest_categories(" ") == []
+    assert category_queries.suggest_categories(" ") == []
 
 
 def test_the_form_shows_three_with_their_words_and_chooses_none_that_is_not_certain(
@@ -72,7 +72,7 @@ def test_the_form_shows_three_with_their_words_and_chooses_none_that_is_not_cert
     page = client.get(f"/desk/voice/{number}/?do=open").content.decode()
     assert "看原话像是：停车与出行（" in page
     assert '<option value="parking" selected' not in page
-    sure = [known.CategorySuggestion("parking", "停车与出行", ("停车位",), sure=True)]
+    sure = [category_queries.CategorySuggestion("parking", "停车与出行", ("停车位",), sure=True)]
     monkeypatch.setattr("mulin.apps.voice.queries.categories.suggest_categories", lambda _text: sure)
     page = client.get(f"/desk/voice/{number}/?do=open").content.decode()
     assert '<option value="parking" selected' in page
@@ -109,12 +109,12 @@ def test_a_correction_stands_in_the_register_and_is_an_example(world: World) -> 
 def test_what_workers_decide_is_learnt_at_night_and_the_earlier_version_is_kept(world: World) -> None:
     learn()
     assert not Learnt.objects.exists(), "nothing to learn from"
-    assert known.suggest_categories("车库里有猫在叫")[0].code != "culture"
+    assert category_queries.suggest_categories("车库里有猫在叫")[0].code != "culture"
     lesson(world)
     learn()
     first = Learnt.objects.get()
     assert (first.version, first.examples, first.in_use, first.measured) == (1, 24, True, 0)
-    assert known.suggest_categories("车库里有猫在叫")[0].code == "culture"
+    assert category_queries.suggest_categories("车库里有猫在叫")[0].code == "culture"
     learn()
     assert Learnt.objects.count() == 1, "nobody decided anything since"
     lesson(world, 3)
@@ -196,11 +196,11 @@ def test_the_office_changes_categories_from_today_on_and_old_matters_stay_readab
         categories.set_category(by=world.clerk, **given, ends_on=date(2026, 3, 1))
     ended = {**given, "code": "culture", "name": "文体", "now": NOON + timedelta(days=1)}
     categories.set_category(by=world.clerk, **ended, ends_on=date(2026, 3, 3))
-    assert [row.code for row in known.list_categories_on(date(2026, 3, 3))][:2] == ["shared", "utilities"]
-    assert "pets" in {row.code for row in known.list_categories_on(date(2026, 3, 2))}
-    assert "culture" not in {row.code for row in known.list_categories_on(date(2026, 3, 4))}
-    assert known.get_category_name("culture") == "文体"
-    assert "culture" not in known.get_current_category_names()
+    assert [row.code for row in category_queries.list_categories_on(date(2026, 3, 3))][:2] == ["shared", "utilities"]
+    assert "pets" in {row.code for row in category_queries.list_categories_on(date(2026, 3, 2))}
+    assert "culture" not in {row.code for row in category_queries.list_categories_on(date(2026, 3, 4))}
+    assert category_queries.get_category_name("culture") == "文体"
+    assert "culture" not in category_queries.get_current_category_names()
     page = signed_in("gh-worker", "worker", world.gh).get(f"/t/{number}/").content.decode()
     assert "文体" in page
     assert Category.objects.filter(code="culture").count() == 2

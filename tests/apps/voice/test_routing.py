@@ -16,7 +16,7 @@ from hypothesis import strategies as st
 from mulin.apps.voice.actions import intake, matters, unit_actions
 from mulin.apps.voice.actions.routes import add_route, end_route
 from mulin.apps.voice.models import Matter, Route
-from mulin.apps.voice.queries import categories as known
+from mulin.apps.voice.queries import categories as category_queries
 from mulin.apps.voice.queries import routes
 from mulin.apps.voice.queries.timeline import build_thread_history
 from mulin.apps.voice.rules.routing import choose_route
@@ -69,7 +69,9 @@ def test_the_nearest_place_wins_and_there_the_category(found: list[Way], path: s
 def suggested(world: World, category: str, day: date = TODAY) -> routes.UnitSuggestion:
     cache.clear()
     units = list_units_for_place(world.door.path)
-    return routes.suggest_units(world.door.path, known.get_current_category_names(), units=units, day=day)[category]
+    return routes.suggest_units(world.door.path, category_queries.get_current_category_names(), units=units, day=day)[
+        category
+    ]
 
 
 def add(world: World, place: Place, category: str, unit, *, day: date = TODAY) -> Route:
@@ -111,7 +113,10 @@ def test_gaps_are_named_place_by_place(world: World) -> None:
     add(world, world.street, "utilities", world.water)
     add(world, world.gh, "noise", world.committee)
     cache.clear()
-    found = {gap.category: gap for gap in routes.find_route_gaps(known.get_current_category_names().items(), day=TODAY)}
+    found = {
+        gap.category: gap
+        for gap in routes.find_route_gaps(category_queries.get_current_category_names().items(), day=TODAY)
+    }
     assert "utilities" not in found
     assert [place.name for place in found["noise"].places] == ["银杏里社区"]
     assert found["clean"].everywhere

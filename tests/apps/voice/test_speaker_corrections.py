@@ -100,8 +100,16 @@ def test_two_who_turn_out_to_be_one_have_one_say(world: World) -> None:
 
 def test_a_verdict_by_telephone_from_the_wrong_person_is_taken_out(world: World) -> None:
     first, _second = matter_of(world, [Speaker(person=world.wang), Speaker(person=world.li)])
-    evaluations.record_evaluation(voice=first, heard=True, solved=False, satisfied=1, how="phone", comment="孙子说的不算",
-                  by=world.callback, now=later(hours=30))  # fmt: skip
+    evaluations.record_evaluation(
+        voice=first,
+        heard=True,
+        solved=False,
+        satisfied=1,
+        how="phone",
+        comment="孙子说的不算",
+        by=world.callback,
+        now=later(hours=30),
+    )
     with pytest.raises(Refusal, match="办事的单位"):
         speaker_corrections.remove_misattributed_evaluation(
             number=first,
@@ -152,8 +160,15 @@ def test_the_page_of_a_call_says_whom_to_ask_for(world: World) -> None:
 
 def test_in_her_home_is_the_home_of_who_spoke(world: World) -> None:
     wang, other = world.wang, namesake(world)
-    slip = intake.record_voice(by=world.worker, now=NOON, words="水管漏", channel="counter", place=wang.place,
-                         speaker=Speaker(person=wang), where=parse_problem_location("", home=wang.place, at_home=True))  # fmt: skip
+    slip = intake.record_voice(
+        by=world.worker,
+        now=NOON,
+        words="水管漏",
+        channel="counter",
+        place=wang.place,
+        speaker=Speaker(person=wang),
+        where=parse_problem_location("", home=wang.place, at_home=True),
+    )
     voice = put(world, slip.voice.thread.number, other, hours=1)
     assert (voice.place, voice.place_path, voice.spot) == (other.place, other.place_path, other.place)
     assert clean()

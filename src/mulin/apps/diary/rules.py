@@ -63,8 +63,10 @@ def can_edit_entry_text(received: datetime, now: datetime) -> bool:
 
     >>> from datetime import UTC
     >>> noon = datetime(2026, 3, 2, 4, tzinfo=UTC)
-    >>> can_edit_entry_text(noon, noon + timedelta(hours=24)), can_edit_entry_text(noon, noon + timedelta(hours=24, seconds=1))
-    (True, False)
+    >>> can_edit_entry_text(noon, noon + timedelta(hours=24))
+    True
+    >>> can_edit_entry_text(noon, noon + timedelta(hours=24, seconds=1))
+    False
     """
     return now - received <= EDIT_WINDOW
 
@@ -72,8 +74,12 @@ def can_edit_entry_text(received: datetime, now: datetime) -> bool:
 def is_name_mentioned(name: str, text: str) -> bool:
     """Return whether a text mentions somebody of this name, in full or by a neighbourly form of address.
 
-    >>> is_name_mentioned("王桂芳", "3-201 王奶奶 水管漏"), is_name_mentioned("王桂芳", "老王说水管漏"), is_name_mentioned("王桂芳", "李奶奶 水管漏")
-    (True, True, False)
+    >>> is_name_mentioned("王桂芳", "3-201 王奶奶 水管漏")
+    True
+    >>> is_name_mentioned("王桂芳", "老王说水管漏")
+    True
+    >>> is_name_mentioned("王桂芳", "李奶奶 水管漏")
+    False
     """
     if not name:
         return False

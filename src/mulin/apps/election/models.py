@@ -201,7 +201,7 @@ class Seat(models.Model):
 
 
 class Sheet(models.Model):
-    """One ballot as each typist entered it (`rules.ballot_marks`); `agreed` is the reading that counts, once settled."""
+    """One ballot as each typist entered it (`rules.ballot_marks`); `agreed` is the settled reading that counts."""
 
     table = models.ForeignKey(Table, on_delete=models.CASCADE, related_name="sheets")
     number = models.PositiveIntegerField()

@@ -14,6 +14,7 @@ from django.utils.translation import ngettext, pgettext
 from mulin.apps.reports.models import Brief
 from mulin.apps.reports.queries.brief import Attempt, BriefEvidence, TimelineEvent
 from mulin.apps.reports.queries.brief_sentences import build_brief_sentences
+from mulin.apps.voice.models import Voice
 from mulin.apps.voice.rules.state import RoundResult
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.pdf_response import render_pdf_response
@@ -74,6 +75,10 @@ def _truncate_quote(words: str) -> str:
     return words if len(words) <= MAX_QUOTE_LENGTH else words[:MAX_QUOTE_LENGTH] + "……"
 
 
+def _format_quote_source(voice: Voice) -> str:
+    return f"{voice.get_channel_display()} · {_format_full_date(to_local_date(voice.heard_at))} · {voice.thread.number}"
+
+
 def _format_voice_count(n: int) -> str:
     return ngettext("%(n)d 次", "%(n)d 次", n) % {"n": n}
 
@@ -102,7 +107,7 @@ def _build_brief_sections(brief: Brief, found: BriefEvidence) -> Iterator[typese
         rows = [
             [
                 _truncate_quote(voice.words.text),
-                f"{voice.get_channel_display()} · {_format_full_date(to_local_date(voice.heard_at))} · {voice.thread.number}",
+                _format_quote_source(voice),
             ]
             for voice in found.quotes[:QUOTES]
         ]

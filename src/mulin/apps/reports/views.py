@@ -17,7 +17,7 @@ from django.utils.translation import npgettext
 
 from mulin.apps.reports import paper
 from mulin.apps.reports.models import Brief
-from mulin.apps.reports.queries import brief as evidence
+from mulin.apps.reports.queries import brief as brief_queries
 from mulin.apps.reports.queries.brief_sentences import build_brief_sentences
 from mulin.apps.voice.models import Commitment, Matter, Round, Voice
 from mulin.apps.voice.queries import categories
@@ -70,7 +70,7 @@ def _get_brief_or_404(request: Request, number: str, purpose: str = "read") -> B
 
 def build_brief_context(brief: Brief, *, now: datetime) -> dict[str, Any]:
     """Return the template context for a brief's evidence; a draft's figures have no links."""
-    found = evidence.compute_brief_evidence(brief, now=now)
+    found = brief_queries.compute_brief_evidence(brief, now=now)
     published = brief.state != Brief.State.DRAFT
 
     def rows_of(what: str, **narrow: str | int) -> str:
@@ -105,7 +105,7 @@ def build_brief_context(brief: Brief, *, now: datetime) -> dict[str, Any]:
 @declare_page_access(everybody=True)
 def list_published_briefs(request: Request) -> HttpResponse:
     viewer = request.viewer
-    shown = Paginator(evidence.list_visible_briefs(viewer, "list"), ROWS).get_page(request.GET.get("page"))
+    shown = Paginator(brief_queries.list_visible_briefs(viewer, "list"), ROWS).get_page(request.GET.get("page"))
     return render(request, "reports/brief_list.html", {"page": shown})
 
 
@@ -126,10 +126,10 @@ def show_brief_figure_rows(request: Request, number: str, what: str) -> HttpResp
     place, category = clean_public_place_path(get.get("place", "")), get.get("category", "")[:40].replace("\x00", "")
     month = parse_month_parameter(get.get("month", ""))
     if which in {*RateKind} and part in PARTS:
-        found = evidence.list_brief_rate_rounds(one, RateKind(which), part, now=timezone.now())
+        found = brief_queries.list_brief_rate_rounds(one, RateKind(which), part, now=timezone.now())
         title = f"{RATES[RateKind(which)]} · {PART_NAMES[part]}"
     elif what in NAMES:
-        found = evidence.list_brief_figure_rows(one, what, place=place, category=category, month=month)
+        found = brief_queries.list_brief_figure_rows(one, what, place=place, category=category, month=month)
         title = str(NAMES[what])
     else:
         raise Http404
@@ -151,4 +151,4 @@ def download_brief_pdf(request: Request, number: str) -> HttpResponse:
     """Return a brief as a PDF, with only the quotations that are still public today."""
     one = _get_brief_or_404(request, number, "print")
     now = timezone.now()
-    return paper.render_brief_pdf(request, one, evidence.compute_brief_evidence(one, now=now), now=now)
+    return paper.render_brief_pdf(request, one, brief_queries.compute_brief_evidence(one, now=now), now=now)

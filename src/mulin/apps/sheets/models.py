@@ -11,7 +11,8 @@ class RememberedForm(models.Model):
     """A form's saved setup, reused across the sub-district.
 
     `headings_key` is a digest of its headings and `title_key` its title without dates. `setup` is a
-    `rules.setup.FormSetup` without what holds for one community only. `blank` is empty if the file came with people in it.
+    `rules.setup.FormSetup` without what holds for one community only. `blank` is empty if the file came
+    with people in it.
     """
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)

@@ -10,7 +10,7 @@ from functools import partial
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.surveys.models import Invitation, Survey
-from mulin.apps.surveys.queries import surveys as asking
+from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.apps.surveys.rules import yearly
 from mulin.apps.surveys.rules.results import CountedAnswer
 from mulin.core.indicators.queries import LANDLESS, NEWCOMERS
@@ -56,11 +56,13 @@ def _find_answer_bursts(came: Sequence[tuple[str, datetime]]) -> set[int]:
 
 def _list_sampled_cases(survey: Survey) -> list[tuple[CountedAnswer | None, Observation]]:
     """Return each sampled household's answers, if any, with its case for the indicators."""
-    rows = asking.list_valid_answers(survey).exclude(stratum="").order_by("uuid")  # the order of `weighed`
+    rows = (
+        survey_queries.list_valid_answers(survey).exclude(stratum="").order_by("uuid")
+    )  # as in `weight_sample_answers`
     how = list(rows.values_list("by", "place_path", "at", "proxy"))
     rushed = _find_answer_bursts([(by or path, at) for by, path, at, _proxy in how])
     found: list[tuple[CountedAnswer | None, Observation]] = []
-    for at, one in enumerate(asking.weight_sample_answers(survey)[0] if how else ()):
+    for at, one in enumerate(survey_queries.weight_sample_answers(survey)[0] if how else ()):
         groups = tuple(
             name
             for name, of in ((NEWCOMERS, yearly.RESIDENCE_QUESTION), (LANDLESS, yearly.LAND_QUESTION))

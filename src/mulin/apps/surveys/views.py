@@ -16,8 +16,8 @@ from mulin.apps.surveys.actions import answers
 from mulin.apps.surveys.answer_form import AnswerForm
 from mulin.apps.surveys.models import Survey, SurveyAnswer
 from mulin.apps.surveys.paper import render_results_poster
-from mulin.apps.surveys.queries import results as survey_shown
-from mulin.apps.surveys.queries import surveys as asking
+from mulin.apps.surveys.queries import results as result_queries
+from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.apps.surveys.rules import budget_results
 from mulin.apps.surveys.rules.questions import BUDGET
 from mulin.apps.voice.views.receipt_session import remember_receipt
@@ -45,7 +45,7 @@ def _get_public_survey_or_404(request: Request, number: str) -> Survey:
 @declare_page_access(everybody=True)
 def list_public_surveys(request: Request) -> HttpResponse:
     """List the running surveys and the finished ones."""
-    shown = Paginator(asking.list_visible_surveys(request.viewer), ROWS).get_page(request.GET.get("page"))
+    shown = Paginator(survey_queries.list_visible_surveys(request.viewer), ROWS).get_page(request.GET.get("page"))
     return render(request, "surveys/list.html", {"page": shown, "today": to_local_date(timezone.now())})
 
 
@@ -59,11 +59,11 @@ def show_public_survey(request: Request, number: str) -> HttpResponse:
         "running": one.state == Survey.State.OPEN and one.opens_on <= today <= one.closes_on,
     }
     if one.state == Survey.State.PUBLISHED:
-        context |= survey_shown.build_results_context(one)
+        context |= result_queries.build_results_context(one)
     else:
         context["budgets"] = [
             (asked.label, budget_results.describe_budget_rule(asked))
-            for asked in asking.list_survey_questions(one)
+            for asked in survey_queries.list_survey_questions(one)
             if asked.kind == BUDGET
         ]
     return render(request, "surveys/survey.html", context)
@@ -100,7 +100,7 @@ def answer_survey_online(request: Request, number: str, *, coded: bool = True) -
     one = _get_public_survey_or_404(request, number)
     viewer = request.viewer
     here = list_communities().filter(path__startswith=one.place_path)
-    questions = asking.list_localized_questions(one)
+    questions = survey_queries.list_localized_questions(one)
     form = AnswerForm(request.POST or None, survey=one, questions=questions, coded=coded, communities=here)
     form.initial["community"] = viewer.home
     if form.is_valid() and not _enforce_rate_limit(request, form, coded=coded):
@@ -123,7 +123,7 @@ def answer_survey_online(request: Request, number: str, *, coded: bool = True) -
             if coded:
                 release(f"survey-code:{rate_limits.get_client_ip(request)}")
             messages.success(request, _("收到了，谢谢您。"), extra_tags=f"draft-survey-{number}")
-            voice = asking.get_answer_voice_number(kept)
+            voice = survey_queries.get_answer_voice_number(kept)
             if voice:
                 remember_receipt(request, voice, key=answers.build_receipt_token(data["key"]))
                 return redirect("voice:said", number=voice)

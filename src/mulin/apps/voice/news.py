@@ -10,7 +10,7 @@ from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.urls import reverse
 
 from mulin.apps.voice.models import Commitment, Matter
-from mulin.apps.voice.rules import news_text as words
+from mulin.apps.voice.rules import news_text
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.core.publications import news
 from mulin.core.publications.news import DEEDS, NewsPeriod, Story, StoryTable, format_chinese_count, format_chinese_date
@@ -63,7 +63,7 @@ def _build_matter_story(
     matter: Matter, lines: Sequence[EntryData], photos: dict[str, Attachment], span: NewsPeriod
 ) -> Story:
     number = matter.thread.number
-    told = words.write_matter_story(
+    told = news_text.write_matter_story(
         number,
         matter.title,
         matter.description,
@@ -110,18 +110,18 @@ def _find_delivery_day(row: Commitment, until: datetime) -> date | None:
     return to_local_date(row.delivered_at) if row.delivered_at and row.delivered_at <= until else None
 
 
-def _compute_commitment_statuses(rows: Sequence[Commitment], span: NewsPeriod) -> Iterator[words.CommitmentStatus]:
+def _compute_commitment_statuses(rows: Sequence[Commitment], span: NewsPeriod) -> Iterator[news_text.CommitmentStatus]:
     """Yield each commitment's status; one whose matter was reopened afterwards does not count as kept."""
     turns = Entry.objects.filter(
         thread__in=_list_commitments_in_span(span).values("matter__thread"), verb="reopened", at__lte=span.until
     )
     reopened = Counter(turns.values_list("thread", flat=True))
     for row in rows:
-        state = words.compute_commitment_status(
+        state = news_text.compute_commitment_status(
             row.due_on, _find_delivery_day(row, span.until), to_local_date(span.until)
         )
         if row.round <= reopened[row.matter.thread_id]:
-            yield words.UNSOLVED
+            yield news_text.UNSOLVED
         elif state.tone != "late" and _is_listed_as_overdue(row.matter, span):
             yield state._replace(text=f"{state.text}，整件事晚了")
         else:
@@ -141,7 +141,7 @@ def _build_commitments_piece(span: NewsPeriod, told: dict[str, str]) -> Iterator
         key="promises",
         section=DEEDS,
         title="答应了的，办得怎样",
-        text=words.summarise_commitments(states, len(listed), today),
+        text=news_text.summarise_commitments(states, len(listed), today),
         weight=7,
         must=True,
         link=reverse("voice:matters"),
@@ -153,7 +153,7 @@ def _build_commitments_piece(span: NewsPeriod, told: dict[str, str]) -> Iterator
                     row.owner.name,
                     row.what,
                     _format_commitment_dates(row, today),
-                    words.describe_commitment_status(state, told.get(row.matter.thread.number, "")),
+                    news_text.describe_commitment_status(state, told.get(row.matter.thread.number, "")),
                 )
                 for row, state in listed
             ),
@@ -174,7 +174,7 @@ def _build_overdue_and_new_pieces(span: NewsPeriod) -> Iterator[Story]:
     late = running.filter(due_at__lte=span.until).order_by("due_at", "pk")
     if count := late.count():
         lines = [
-            words.describe_overdue_matter(
+            news_text.describe_overdue_matter(
                 row.thread.number, row.title, row.holder.name, _to_deadline_day(row.due_at), today
             )
             for row in late[:LISTED]
@@ -193,7 +193,7 @@ def _build_overdue_and_new_pieces(span: NewsPeriod) -> Iterator[Story]:
     fresh = fresh.filter(opened_at__lte=span.until).exclude(due_at__lte=span.until).order_by("-opened_at", "-pk")
     if count := fresh.count():
         lines = [
-            words.describe_new_matter(row.thread.number, row.title, row.holder.name, _to_deadline_day(row.due_at))
+            news_text.describe_new_matter(row.thread.number, row.title, row.holder.name, _to_deadline_day(row.due_at))
             for row in fresh[:LISTED]
         ]
         yield Story(

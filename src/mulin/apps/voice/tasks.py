@@ -1,4 +1,4 @@
-"""Staff and unit tasks for commitments, follow-ups and reminders; deadline tasks are in `owed_clocks`."""
+"""Staff and unit tasks for commitments, follow-ups and reminders; deadline tasks are in `deadline_tasks`."""
 
 from __future__ import annotations
 

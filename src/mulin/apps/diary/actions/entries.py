@@ -1,8 +1,8 @@
 """Writing diary entries, recording how their issues were resolved, and creating voices from them.
 
-Only `create_voice_from_entry` and `save_note_as_voice` write a register entry: the diary is private and erasable, it has no thread, and
-a public line saying when a worker wrote about whom would expose both. A voice created from it is like any
-other, and is in the register.
+Only `create_voice_from_entry` and `save_note_as_voice` write a register entry: the diary is private and
+erasable, it has no thread, and a public line saying when a worker wrote about whom would expose both. A voice
+created from it is like any other, and is in the register.
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import uuid as uuids
+import uuid
 from datetime import date, datetime
 from functools import partial
 from typing import Any
@@ -117,7 +117,7 @@ def list_diary_entries(request: Request) -> HttpResponse:
     first = {
         "community": get_default_community_path(viewer),
         "heard_at": timezone.localtime(now),
-        "uuid": uuids.uuid4(),
+        "uuid": uuid.uuid4(),
     }
     form = DiaryForm(request.POST or None, communities=list_recordable_communities(viewer), initial=first)
     if form.is_valid():

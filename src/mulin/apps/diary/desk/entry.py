@@ -187,8 +187,9 @@ def show_diary_entry(request: Request, uuid: UUID, what: str = "") -> HttpRespon
             "history": sorted(_list_entry_history(parts), key=lambda item: item.at or now, reverse=True),
         }
 
+    heard_on = format_short_date(to_local_date(entry.heard_at), to_local_date(now))
     record = Record(
-        title=f"{format_short_date(to_local_date(entry.heard_at), to_local_date(now))} {entry.door or entry.place.title}",
+        title=f"{heard_on} {entry.door or entry.place.title}",
         url=reverse("diary:entry", args=[uuid]),
         parent=Link(_("民情日记"), reverse("diary:diary")),
         template="diary/entry.html",

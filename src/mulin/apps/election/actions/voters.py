@@ -232,7 +232,10 @@ def object_to_voter_list(
 def rule_on_list_objection(
     *, number: str, order: int, upheld: bool, text: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
-    """Record the ruling on an objection to the voter list; `register_voters` and `remove_voter` change the list itself."""
+    """Record the ruling on an objection to the voter list.
+
+    The list itself is changed by `register_voters` and `remove_voter`.
+    """
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return

@@ -7,7 +7,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.election.actions import candidates as nominating
+from mulin.apps.election.actions import candidates as candidate_actions
 from mulin.apps.election.desk.history import list_election_history
 from mulin.apps.election.desk.step_actions import ElectionDesk
 from mulin.apps.election.forms import people as forms
@@ -64,7 +64,7 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
     several = desk.build_action(
         _("批量登记提名"),
         forms.NominationsForm,
-        nominating.nominate_several_candidates,
+        candidate_actions.nominate_several_candidates,
         then=desk.url("keep"),
         offered=wanted,
         note=note + _("有同名的、互为近亲属的，登记后点名字补记。"),
@@ -74,7 +74,7 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
     approve = desk.build_action(
         _("确定正式候选人"),
         forms.ApprovalForm,
-        nominating.confirm_several_candidates,
+        candidate_actions.confirm_several_candidates,
         then=desk.url("keep"),
         offered=wanted and not state.recommending and any(not (one.checked or one.withdrawn) for one in rows),
         note=_("审查通过即为正式候选人，本人会收到通知。审查人公开。")
@@ -84,7 +84,7 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
     nominate = desk.build_action(
         _("登记提名"),
         forms.NominationForm,
-        nominating.nominate_candidate,
+        candidate_actions.nominate_candidate,
         offered=wanted,
         note=note,
         icon="plus",
@@ -141,7 +141,7 @@ def manage_candidate(request: Request, number: str, order: int) -> HttpResponse:
         "check": desk.build_action(
             _("登记资格审查"),
             forms.EligibilityCheckForm,
-            nominating.confirm_candidate_eligible,
+            candidate_actions.confirm_candidate_eligible,
             about=one.row,
             then=desk.url("candidates"),
             offered=live and not (state.running or one.checked or state.recommending),
@@ -153,7 +153,7 @@ def manage_candidate(request: Request, number: str, order: int) -> HttpResponse:
         "describe": desk.build_action(
             _("编辑竞选承诺"),
             forms.CandidateProfileForm,
-            nominating.update_candidate_profile,
+            candidate_actions.update_candidate_profile,
             about=one.row,
             offered=live and not state.running,
             note=_("设想和承诺公开，并印在候选人公告上。"),
@@ -163,7 +163,7 @@ def manage_candidate(request: Request, number: str, order: int) -> HttpResponse:
         "withdraw": desk.build_action(
             _("退出或取消资格"),
             forms.WithdrawalForm,
-            nominating.withdraw_candidate,
+            candidate_actions.withdraw_candidate,
             about=one.row,
             offered=live,
             note=_("原因公开，不能撤回。选票已印的，这个名字不再计票。"),

@@ -37,8 +37,10 @@ def split_typed_names(typed: str) -> list[str]:
 def serialize_ballot_reading(reading: tally.Reading) -> str:
     r"""Return the stored text form of a ballot's reading.
 
-    >>> serialize_ballot_reading(tally.Reading("ox-", (("member", "王五"),))), serialize_ballot_reading(tally.Reading("ox-", void=True))
-    ('ox-\nmember 王五', 'void')
+    >>> serialize_ballot_reading(tally.Reading("ox-", (("member", "王五"),)))
+    'ox-\nmember 王五'
+    >>> serialize_ballot_reading(tally.Reading("ox-", void=True))
+    'void'
     """
     if reading.void:
         return VOID

@@ -112,7 +112,7 @@ def _find_device_seat(request: Request, uuid: UUID) -> Seat | None:
         .select_related("table__election__thread", "table__election__group")
         .filter(uuid=uuid)
     )
-    return next(iter(rows), None)  # as in `gate.get`: an ordered query with joins is slow to compile
+    return next(iter(rows), None)  # as in `gate.get_visible_or_404`: an ordered query with joins is slow to compile
 
 
 def _parse_ballot_number(text: str) -> int:

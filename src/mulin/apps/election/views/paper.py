@@ -115,7 +115,7 @@ def download_election_ballots(request: Request, number: str, order: int) -> Http
     try:
         missing = typeset_with_local_theme("election_ballot", made[0], file.row.place.path).missing
     except typeset.NoFont:
-        missing = ()  # `as_pdf` says so
+        missing = ()  # `render_pdf_response` reports the missing font
     if missing and "anyway" not in request.GET:
         signs = "、".join(chr(int(one.split()[0].replace("U+", ""), 16)) for one in missing)
         said = _(

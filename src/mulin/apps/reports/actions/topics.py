@@ -20,7 +20,7 @@ from mulin.core.jobs.models import Job
 from mulin.core.jobs.work import JobRun
 from mulin.core.places.models import Kind, Place
 from mulin.engines.text import Gazetteer, Message, topics
-from mulin.engines.text import Topic as Group
+from mulin.engines.text import Topic as TopicCluster
 
 NAME = "voice.topics"
 MIN_PEOPLE = 3  # people
@@ -55,7 +55,7 @@ def compute_common_place_path(paths: Sequence[str]) -> str:
     return "".join(f"{code}/" for code in kept)
 
 
-def cluster_recent_voices(now: datetime) -> tuple[list[Group], list[Voice], dict[str, str]]:
+def cluster_recent_voices(now: datetime) -> tuple[list[TopicCluster], list[Voice], dict[str, str]]:
     """Cluster the last year's voices into topics; return the clusters, the voices and place names by path."""
     rows = Voice.objects.filter(heard_at__gte=now - SPAN, words__shredded_at=None)
     rows = rows.exclude(state__in=Voice.GONE).select_related("words").order_by("pk")
@@ -78,7 +78,7 @@ def rebuild_hot_topics(work: JobRun) -> None:
         work.report_counters(topics=len(groups), voices=len(voices))
 
 
-def _save_topic(rank: int, group: Group, voices: Sequence[Voice], called: dict[str, str], now: datetime) -> None:
+def _save_topic(rank: int, group: TopicCluster, voices: Sequence[Voice], called: dict[str, str], now: datetime) -> None:
     path = compute_common_place_path([voice.place_path for voice in voices])
     row = Topic.objects.create(
         rank=rank,

@@ -12,10 +12,10 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
-from mulin.apps.reports.actions import brief as acts
+from mulin.apps.reports.actions import brief as brief_actions
 from mulin.apps.reports.forms import BriefAnswerForm, BriefTextForm, NewBriefForm
 from mulin.apps.reports.models import Brief
-from mulin.apps.reports.queries import brief as evidence
+from mulin.apps.reports.queries import brief as brief_queries
 from mulin.apps.reports.table import list_brief_export_rows
 from mulin.apps.reports.views import build_brief_context
 from mulin.core import gate
@@ -62,14 +62,14 @@ def build_brief_link(one: Brief) -> Link:
     return Link(one.title, reverse("reports:brief_desk", args=[one.thread.number]))
 
 
-@declare_page_access(verb=acts.WRITE, post=True)
+@declare_page_access(verb=brief_actions.WRITE, post=True)
 def list_staff_briefs(request: Request) -> HttpResponse:
     """List the briefs that the viewer works on, or create a new one."""
     viewer = request.viewer
 
     def begin(form: NewBriefForm) -> str:
         data = form.cleaned_data
-        made = acts.create_brief(
+        made = brief_actions.create_brief(
             asking=form.asking(), place=data["place"], by=viewer, now=timezone.now(), key=data["key"]
         )
         return reverse("reports:brief_choose", args=[made.thread.number])
@@ -77,12 +77,12 @@ def list_staff_briefs(request: Request) -> HttpResponse:
     new = Action(
         _("新增建议"),
         begin,
-        partial(NewBriefForm, places=list_permitted_places(viewer, acts.WRITE)),
+        partial(NewBriefForm, places=list_permitted_places(viewer, brief_actions.WRITE)),
         note=_("先存为草稿，居民看不到。下一步选择作为依据的事项。"),
         button=_("保存并选择事项"),
         icon="plus",
     )
-    rows = evidence.list_visible_briefs(viewer, "desk")
+    rows = brief_queries.list_visible_briefs(viewer, "desk")
     listing = Listing(
         title=TITLE,
         rows=rows.annotate(matter_count=Count("matters")),
@@ -145,10 +145,10 @@ def _build_brief_actions(request: Request, one: Brief) -> dict[str, Action]:
     def reword(form: BriefTextForm) -> None:
         update_form_version(form, one.version, "version")
         version = form.cleaned_data["version"] or 0
-        acts.update_brief_text(number=number, asking=form.asking(), version=version, by=by, now=timezone.now())
+        brief_actions.update_brief_text(number=number, asking=form.asking(), version=version, by=by, now=timezone.now())
 
     def answer(form: forms.Form) -> None:
-        acts.record_brief_answer(
+        brief_actions.record_brief_answer(
             number=number, text=form.cleaned_data["text"], on=form.cleaned_data["on"], by=by, now=timezone.now()
         )
 
@@ -164,7 +164,7 @@ def _build_brief_actions(request: Request, one: Brief) -> dict[str, Action]:
         ),
         "publish": Action(
             _("公布建议"),
-            lambda _form: acts.publish_brief(number=number, by=by, now=timezone.now()),
+            lambda _form: brief_actions.publish_brief(number=number, by=by, now=timezone.now()),
             offered=draft and one.matters.exists(),
             note=_("公布后人人可见，并记入公开台账；内容和依据不能再修改，也不能撤回。"),
             success=_("已公布。"),
@@ -180,7 +180,7 @@ def _build_brief_actions(request: Request, one: Brief) -> dict[str, Action]:
         ),
         "drop": Action(
             _("移除依据事项"),
-            lambda _form: acts.remove_matter_from_brief(number=number, matter=dropped, by=by),
+            lambda _form: brief_actions.remove_matter_from_brief(number=number, matter=dropped, by=by),
             offered=draft,
             note=_("%(number)s 不再作为这份建议的依据，事项本身不受影响。") % {"number": dropped[:24]},
             in_menu=False,
@@ -188,7 +188,7 @@ def _build_brief_actions(request: Request, one: Brief) -> dict[str, Action]:
     }
 
 
-@declare_page_access(verb=acts.WRITE, post=True)
+@declare_page_access(verb=brief_actions.WRITE, post=True)
 def show_staff_brief(request: Request, number: str) -> HttpResponse:
     """Show a brief with its evidence, or serve one of its actions."""
     one = get_editable_brief_or_404(request, number)
@@ -205,7 +205,7 @@ def show_staff_brief(request: Request, number: str) -> HttpResponse:
     return serve_record(request, _build_brief_page(one), actions, next_step=next_step, links=links)
 
 
-@declare_page_access(verb=acts.WRITE, post=True)
+@declare_page_access(verb=brief_actions.WRITE, post=True)
 def serve_legacy_brief_action(request: Request, number: str, what: str) -> HttpResponse:
     """Serve a brief's remove-matter and publish actions at their old URLs."""
     one = get_editable_brief_or_404(request, number)

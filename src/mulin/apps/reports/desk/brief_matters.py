@@ -9,7 +9,7 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
-from mulin.apps.reports.actions import brief as acts
+from mulin.apps.reports.actions import brief as brief_actions
 from mulin.apps.reports.desk.brief import build_brief_link, get_editable_brief_or_404
 from mulin.apps.reports.desk.row_columns import ROW_KINDS
 from mulin.apps.reports.models import Brief
@@ -41,7 +41,7 @@ STATES = {
 }
 
 
-@declare_page_access(verb=acts.WRITE, post=True)
+@declare_page_access(verb=brief_actions.WRITE, post=True)
 def select_brief_matters(request: Request, number: str) -> HttpResponse:
     """List the public matters and add the selected ones to a draft brief."""
     viewer, one, now = request.viewer, get_editable_brief_or_404(request, number), timezone.now()
@@ -51,7 +51,7 @@ def select_brief_matters(request: Request, number: str) -> HttpResponse:
 
     def build_addition(ticked: list[Matter]) -> Action:
         def add(_form: object) -> str | None:
-            acts.add_matters_to_brief(number=number, matters=[row.thread.number for row in ticked], by=viewer)
+            brief_actions.add_matters_to_brief(number=number, matters=[row.thread.number for row in ticked], by=viewer)
             return None if "more" in request.POST else back.href
 
         return Action(_("加入建议"), add, fields="reports/brief_more.html", note=_("公布之前可以随时增减。"))

@@ -32,7 +32,7 @@ from mulin.apps.reports.queries.month_report import (
 )
 from mulin.apps.reports.queries.overview import COMMUNITY
 from mulin.apps.voice.models import Channel, Voice
-from mulin.apps.voice.queries.categories import get_category_name as category
+from mulin.apps.voice.queries.categories import get_category_name
 from mulin.apps.voice.queries.public_data import format_local_timestamp
 from mulin.apps.voice.rules.month import Month, parse_month
 from mulin.apps.voice.rules.rates import RateKind
@@ -185,7 +185,11 @@ def list_month_figure_rows(request: Request, text: str, what: str) -> HttpRespon
     by = figures.KINDS[what].by
     listing = Listing(
         title=get_figure_label(what, one, now),
-        subtitle="" if not (key and by) else dict(Channel.choices).get(key, key) if by == "channel" else category(key),
+        subtitle=""
+        if not (key and by)
+        else dict(Channel.choices).get(key, key)
+        if by == "channel"
+        else get_category_name(key),
         parent=build_month_report_link(one, place),
         rows=found.select_related(*kind.related),
         columns=kind.columns,

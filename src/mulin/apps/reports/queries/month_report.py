@@ -28,7 +28,7 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import AgendaItem
 from mulin.core.places.models import Place
-from mulin.core.records import queries as register
+from mulin.core.records import queries as register_queries
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 
@@ -260,7 +260,7 @@ def _count_figures_and_rates(asked: Month, now: datetime) -> tuple[list[MonthFig
 
 def build_month_report(asked: Month, places: list[Place], viewer: Viewer, *, now: datetime) -> MonthReport:
     """Build the monthly report in a fixed number of queries."""
-    with register.pin_register_head(register.get_register_head()):
+    with register_queries.pin_register_head(register_queries.get_register_head()):
         counted, three, decided = cache_count(lambda: _count_figures_and_rates(asked, now), "report", asked, now=now)
         late = _list_overdue_with_follow_up(asked, now)
         lines = _build_section_lines(counted, asked, now)

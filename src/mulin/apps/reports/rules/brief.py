@@ -32,7 +32,8 @@ class ComparedFigure:
 def compare_with_published(then: Mapping[str, int], now: Mapping[str, int]) -> list[ComparedFigure]:
     """Pair each of a brief's current figures with its value at publication.
 
-    >>> [row.name for row in compare_with_published({"voices": 3}, dict.fromkeys(COUNTS, 3) | {"voices": 4}) if row.changed]
+    >>> now = dict.fromkeys(COUNTS, 3) | {"voices": 4}
+    >>> [row.name for row in compare_with_published({"voices": 3}, now) if row.changed]
     ['voices']
     """
     return [ComparedFigure(name, then.get(name), now[name]) for name in COUNTS]
@@ -43,7 +44,8 @@ def serialize_brief_content(
 ) -> str:
     """Return a published brief's content as canonical JSON for hashing; `counted` is already canonical.
 
-    >>> serialize_brief_content(number="BG-1", title="灯", asked="局", ask="换", place="BG/", head="0", counted="{}")[:40]
+    >>> typed = {"title": "灯", "asked": "局", "ask": "换"}
+    >>> serialize_brief_content(number="BG-1", **typed, place="BG/", head="0", counted="{}")[:40]
     '{"ask":"换","asked":"局","counted":"{}","hea'
     """
     return canon.to_canonical_json(

@@ -89,8 +89,12 @@ def wrap_place_name(name: str, room: int) -> list[str]:
 def shorten_community_name(name: str) -> str:
     """Return a community's name without the common suffix 社区 or "Community".
 
-    >>> shorten_community_name("桂花新村社区"), shorten_community_name("Guihua Xincun Community"), shorten_community_name("竹湾村")
-    ('桂花新村', 'Guihua Xincun', '竹湾村')
+    >>> shorten_community_name("桂花新村社区")
+    '桂花新村'
+    >>> shorten_community_name("Guihua Xincun Community")
+    'Guihua Xincun'
+    >>> shorten_community_name("竹湾村")
+    '竹湾村'
     """
     return name.removesuffix("社区").removesuffix(" Community") or name
 

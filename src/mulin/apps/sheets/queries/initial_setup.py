@@ -148,8 +148,11 @@ def _propose_mode(
     if has_source:
         return RowMode.SOURCE
     vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
-    counted = sum(bool(re.search("数|计|人口|户|岁", slot.label) and labels.parse_count_label(slot.heads[-1], vocabulary))
-                  for slot in columns if slot.heads)  # fmt: skip
+    counted = sum(
+        bool(re.search("数|计|人口|户|岁", slot.label) and labels.parse_count_label(slot.heads[-1], vocabulary))
+        for slot in columns
+        if slot.heads
+    )
     names_people = any(one in {*NAMES, sources.FACT + "id_number"} for one in proposed.values())
     names_people |= any(slot.heads[-1:] == ("姓名",) and not headings.is_about_third_party(slot) for slot in columns)
     if opened.layout.kind == "counts" or (counted and not names_people):

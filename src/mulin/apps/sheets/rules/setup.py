@@ -17,7 +17,10 @@ from mulin.engines.workbook import Blank, Column, Document, Layout, Row
 
 
 class RowMode(StrEnum):
-    """The meaning of one row in a form. For `SOURCE`, `FormSetup.source` names a source of `core.exports.row_sources`."""
+    """The meaning of one row in a form.
+
+    For `SOURCE`, `FormSetup.source` names a source of `core.exports.row_sources`.
+    """
 
     PEOPLE = "people"
     HOUSEHOLDS = "households"
@@ -175,7 +178,8 @@ def hash_form_headings(slots: Sequence[Slot]) -> str:
 def strip_dates_from_title(title: str) -> str:
     """Return a title without the dates and batch numbers that change from month to month.
 
-    >>> strip_dates_from_title("2026年7月 高龄津贴花名册（第三批）") == strip_dates_from_title("2026年6月份高龄津贴花名册（第2批）")
+    >>> july = strip_dates_from_title("2026年7月 高龄津贴花名册（第三批）")
+    >>> july == strip_dates_from_title("2026年6月份高龄津贴花名册（第2批）")
     True
     """
     return _DATED.sub("", normalize_input(title))[:120]

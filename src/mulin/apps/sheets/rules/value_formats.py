@@ -75,8 +75,10 @@ def _normalize_for_loose_match(text: str) -> str:
 def find_matching_choice(word: Word, choices: Sequence[str]) -> str | None:
     """Return the single choice that means a word, or None. 其他 never stands in for a missing word.
 
-    >>> find_matching_choice(Word("低保"), ["低保户", "特困户"]), find_matching_choice(Word("孙"), ["01-户主", "99-其他"])
-    ('低保户', None)
+    >>> find_matching_choice(Word("低保"), ["低保户", "特困户"])
+    '低保户'
+    >>> find_matching_choice(Word("孙"), ["01-户主", "99-其他"]) is None
+    True
     """
     words = [
         _normalize_text(one) for one in (word.label, *(one for one in word.spellings if not _NARROWER.fullmatch(one)))

@@ -19,7 +19,7 @@ from django.utils.translation import gettext as _
 from mulin import canon
 from mulin.apps.surveys.actions.lifecycle import require_survey_state
 from mulin.apps.surveys.models import CountingUnit, Invitation, Survey, SurveyAnswer, SurveyWords
-from mulin.apps.surveys.queries import surveys as asking
+from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.apps.surveys.rules import codes
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.voice.actions import intake
@@ -80,7 +80,7 @@ def _clean_answers(survey: Survey, filled: FilledForm) -> tuple[rules.Values, di
         raise Refusal(_("家里有几位，请写 1 到 %(n)s。") % {"n": MOST_ADULTS})
     values: rules.Values = {}
     words: dict[str, str] = {}
-    for asked in asking.list_survey_questions(survey):
+    for asked in survey_queries.list_survey_questions(survey):
         if not rules.is_question_asked(asked, values):
             continue
         if asked.kind == rules.TEXT:

@@ -24,7 +24,7 @@ from mulin.apps.surveys.actions.lifecycle import (
     save_survey_questions,
 )
 from mulin.apps.surveys.models import Survey
-from mulin.apps.surveys.queries import surveys as asking
+from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.apps.surveys.rules import questions as rules
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
@@ -59,7 +59,7 @@ def move_question_up(*, number: str, question: str, by: Viewer) -> Survey:
         survey = lock_survey(number, by)
         require_survey_state(survey, Survey.State.DRAFT)
         require_editable_questions(survey)
-        questions = asking.list_survey_questions(survey)
+        questions = survey_queries.list_survey_questions(survey)
         place = next((place for place, one in enumerate(questions) if one.key == question), 0)
         if not place:
             raise Http404
@@ -100,7 +100,7 @@ def correct_question_typos(*, number: str, question: str, texts: Sequence[str], 
         survey = lock_survey(number, by)
         require_survey_state(survey, Survey.State.OPEN)
         require_editable_questions(survey)
-        questions = asking.list_survey_questions(survey)
+        questions = survey_queries.list_survey_questions(survey)
         found = next((one for one in questions if one.key == question), None)
         if found is None or len(texts) != len(found.texts):
             raise Http404

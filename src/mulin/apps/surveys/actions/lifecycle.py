@@ -18,7 +18,7 @@ from django.utils.translation import gettext as _
 
 from mulin import canon
 from mulin.apps.surveys.models import CountingUnit, Invitation, Survey, SurveyAnswer
-from mulin.apps.surveys.queries import surveys as asking
+from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.questions import Question
 from mulin.core.gate import Viewer
@@ -132,7 +132,7 @@ def add_survey_question(*, number: str, asked: Question, by: Viewer) -> Survey:
         survey = lock_survey(number, by)
         require_survey_state(survey, Survey.State.DRAFT)
         require_editable_questions(survey)
-        before = asking.list_survey_questions(survey)
+        before = survey_queries.list_survey_questions(survey)
         rules.require_valid_question(asked, before)
         last = max((int(one.key[1:]) for one in before), default=0)
         save_survey_questions(survey, [*before, replace(asked, key=f"q{last + 1}")])
@@ -146,7 +146,7 @@ def remove_survey_question(*, number: str, question: str, by: Viewer) -> Survey:
         require_survey_state(survey, Survey.State.DRAFT)
         require_editable_questions(survey)
         save_survey_questions(
-            survey, [one for one in asking.list_survey_questions(survey) if question not in {one.key, one.when}]
+            survey, [one for one in survey_queries.list_survey_questions(survey) if question not in {one.key, one.when}]
         )
     return survey
 
@@ -161,7 +161,7 @@ def open_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
     with write_to_register(by=by, now=now) as writer:
         survey = lock_survey(number, by)
         require_survey_state(survey, Survey.State.DRAFT)
-        questions = asking.list_survey_questions(survey)
+        questions = survey_queries.list_survey_questions(survey)
         if not questions:
             raise Refusal(_("还没有题目。"))
         require(survey.frame_counts or not survey.yearly, _("一年一问只问抽到的户，请先抽样。"))
@@ -183,7 +183,7 @@ def open_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
 
 def _stop_collecting_answers(survey: Survey, writer: RegisterWriter) -> None:
     """Mark a survey closed and record its response counts in the register."""
-    counted = asking.count_survey_responses(survey)
+    counted = survey_queries.count_survey_responses(survey)
     survey.state, survey.closed_at = Survey.State.CLOSED, writer.now
     survey.save(update_fields=["state", "closed_at"])
     facts: dict[str, Any] = {"answers": counted.by_door, "asked": counted.asked, "refused": counted.refused}
@@ -214,7 +214,7 @@ def reopen_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
         require_survey_state(survey, Survey.State.CLOSED)
         undo_window.require_undo_window(survey.closed_at, now)
         untied = survey.invitations.filter(code_mac=None).exists()
-        require(asking.find_reopen_deadline(survey, now) and not untied, _("码已经作废了，不能撤回。"))
+        require(survey_queries.find_reopen_deadline(survey, now) and not untied, _("码已经作废了，不能撤回。"))
         survey.state, survey.closed_at = Survey.State.OPEN, None
         survey.save(update_fields=["state", "closed_at"])
         writer.add_entry(survey.thread, "survey_reopened", {})
@@ -227,8 +227,8 @@ def finalize_survey_closing(*, number: str, by: Viewer, now: datetime) -> None:
     with write_to_register(by=by, now=now) as writer:
         survey = lock_survey(number, by)
         require_survey_state(survey, Survey.State.CLOSED)
-        if asking.find_reopen_deadline(survey, now):
-            writer.add_entry(survey.thread, asking.FINALIZED_EVENT, {})
+        if survey_queries.find_reopen_deadline(survey, now):
+            writer.add_entry(survey.thread, survey_queries.FINALIZED_EVENT, {})
             writer.update_thread(survey.thread)
         _unlink_answers_from_households(survey)
 
@@ -250,7 +250,7 @@ def publish_survey_results(*, number: str, by: Viewer, now: datetime) -> Survey:
         survey = lock_survey(number, by)
         require_survey_state(survey, Survey.State.CLOSED)
         _unlink_answers_from_households(survey)
-        results = asking.compute_survey_results(survey)
+        results = survey_queries.compute_survey_results(survey)
         survey.results = canon.to_canonical_json(results)
         survey.state, survey.published_at = Survey.State.PUBLISHED, now
         survey.save(update_fields=["results", "state", "published_at"])

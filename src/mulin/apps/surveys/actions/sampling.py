@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 from mulin import canon
 from mulin.apps.surveys.actions.lifecycle import compute_text_sha256, lock_survey, require_survey_state
 from mulin.apps.surveys.models import Invitation, Survey
-from mulin.apps.surveys.queries import sampling_frame as frames
+from mulin.apps.surveys.queries import sampling_frame
 from mulin.apps.surveys.rules import codes
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
@@ -35,7 +35,7 @@ def announce_sampling_method(*, number: str, seed: str, total: int, fixed: bool,
         require_survey_state(survey, Survey.State.DRAFT, Survey.State.OPEN)
         if survey.frame_counts:
             raise Refusal(_("已经抽过了，名单不能再换。"))
-        frame = frames.build_sampling_frame(survey.place_path)
+        frame = sampling_frame.build_sampling_frame(survey.place_path)
         if not seed.strip() or not 1 <= total <= MAX_SAMPLE_SIZE:
             raise Refusal(_("请填写抽样口令和样本量。"))
         if not frame:
@@ -52,7 +52,7 @@ def announce_sampling_method(*, number: str, seed: str, total: int, fixed: bool,
             to_local_date(now),
             canon.to_canonical_json(sizes),
         )
-        survey.frame_last = frames.get_last_household_id()
+        survey.frame_last = sampling_frame.get_last_household_id()
         survey.save(update_fields=["seed", "seed_on", "sizes", "frame_last"])
         facts = {
             "seed": survey.seed,
@@ -83,14 +83,14 @@ def draw_survey_sample(*, number: str, by: Viewer, now: datetime) -> int:
             raise Refusal(_("请先公布抽样办法，次日再抽样。"))
         day = Day.objects.filter(date=survey.seed_on).first()
         frame, sizes = (
-            frames.build_sampling_frame(survey.place_path, last=survey.frame_last),
-            frames.get_stratum_sample_sizes(survey),
+            sampling_frame.build_sampling_frame(survey.place_path, last=survey.frame_last),
+            sampling_frame.get_stratum_sample_sizes(survey),
         )
         if day is None and sum(sizes.values()) < sum(map(len, frame.values())):
             raise Refusal(_("%(day)s的校验码今夜才封存，明天就能抽。") % {"day": format_short_date(survey.seed_on)})
         code = day.code if day else ""
         drawn = sample.draw(frame, sizes, f"{survey.seed}\n{code}")
-        homes = frames.get_households_by_uuid([home for chosen in drawn.values() for home in chosen])
+        homes = sampling_frame.get_households_by_uuid([home for chosen in drawn.values() for home in chosen])
         rows = [
             Invitation(
                 survey=survey,
@@ -114,7 +114,7 @@ def draw_survey_sample(*, number: str, by: Viewer, now: datetime) -> int:
 def invite_all_households(*, number: str, by: Viewer, now: datetime) -> int:
     """Invite every household and return how many; with nobody to pick, no check code is awaited."""
     with write_to_register(by=by, now=now):
-        total = max(1, frames.count_eligible_households(lock_survey(number, by)))
+        total = max(1, sampling_frame.count_eligible_households(lock_survey(number, by)))
         announce_sampling_method(number=number, seed="每户都问", total=total, fixed=False, by=by, now=now)
         return draw_survey_sample(number=number, by=by, now=now)
 

@@ -15,7 +15,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.surveys.actions import answers
 from mulin.apps.surveys.desk.record import build_survey_link, get_staff_survey_or_404
 from mulin.apps.surveys.models import SurveyWords
-from mulin.apps.surveys.queries import surveys as asking
+from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.forms.fields import TokenForm
 from mulin.core.places.queries import list_communities
@@ -81,7 +81,7 @@ def _filter_comments_by_state(rows: QuerySet[SurveyWords], ticked: list[str]) ->
 def list_survey_comments(request: Request, number: str) -> HttpResponse:
     """List a survey's comments or turn one into a voice; comments are private, so there is no export."""
     one = get_staff_survey_or_404(request, number)
-    rows = asking.list_readable_comments(request.viewer, one)
+    rows = survey_queries.list_readable_comments(request.viewer, one)
     if get_requested_action(request, "carry") == "carry":
         row = _get_comment_or_404(request, rows)
         subject = ActionSubject(

@@ -20,7 +20,7 @@ from mulin.apps.surveys.actions import sampling
 from mulin.apps.surveys.desk.record import OUTCOMES, build_survey_link, get_staff_survey_or_404
 from mulin.apps.surveys.models import Invitation, Survey
 from mulin.apps.surveys.paper import render_questionnaires_pdf
-from mulin.apps.surveys.queries import sampling_frame as frames
+from mulin.apps.surveys.queries import sampling_frame
 from mulin.apps.surveys.table import build_sample_export_rows
 from mulin.core.forms.fields import WholeNumberField
 from mulin.core.gate import Viewer
@@ -129,7 +129,7 @@ def list_sampled_households(request: Request, number: str) -> HttpResponse:
     """List a survey's sampled households, with buttons that record each visit's outcome."""
     viewer, one = request.viewer, get_staff_survey_or_404(request, number)
     drawn, places, is_open = (
-        frames.list_sample_invitations(viewer, one),
+        sampling_frame.list_sample_invitations(viewer, one),
         _list_handout_communities(viewer, one),
         one.state == Survey.State.OPEN,
     )
@@ -164,7 +164,7 @@ def list_sampled_households(request: Request, number: str) -> HttpResponse:
         bulk={"print": BulkAction(_("打印问卷"), build_printing, icon="printer")} if is_open else {},
         links=[Link(_("打印样本外问卷"), f"{printing}?what=counter")] if is_open else [],
         primary=Link(_("打印问卷"), printing) if is_open and one.frame_counts else "",
-        export=Export(frames.build_household_disclosure, table=build_sample_export_rows),
+        export=Export(sampling_frame.build_household_disclosure, table=build_sample_export_rows),
         empty=_("还没有抽样"),
     )
     return serve_list(request, listing)
@@ -182,7 +182,7 @@ def print_survey_forms(request: Request, number: str) -> HttpResponse:
             raise Http404
         return redirect(subject.url)
     drawn, places = (
-        frames.list_sample_invitations(viewer, one).exclude(outcome=ANSWERED),
+        sampling_frame.list_sample_invitations(viewer, one).exclude(outcome=ANSWERED),
         _list_handout_communities(viewer, one),
     )
 

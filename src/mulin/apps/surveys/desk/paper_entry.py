@@ -18,7 +18,7 @@ from mulin.apps.surveys.answer_form import AnswerForm
 from mulin.apps.surveys.desk.record import get_staff_survey_or_404
 from mulin.apps.surveys.models import Survey
 from mulin.apps.surveys.paper import parse_questionnaire_qr
-from mulin.apps.surveys.queries import surveys as asking
+from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.core.gate import Viewer
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
@@ -29,7 +29,7 @@ STACK_RESUME_WINDOW = timedelta(hours=18)  # a stack begun in the afternoon and 
 
 def find_recent_paper_stack(viewer: Viewer, one: Survey) -> uuid.UUID | None:
     """Return the id of the stack of paper questionnaires that the viewer was recently entering, or None."""
-    last = asking.find_latest_stack_answer(viewer, one, since=timezone.now() - STACK_RESUME_WINDOW)
+    last = survey_queries.find_latest_stack_answer(viewer, one, since=timezone.now() - STACK_RESUME_WINDOW)
     return last.stack if last else None
 
 
@@ -58,11 +58,15 @@ def start_paper_stack(request: Request, number: str) -> HttpResponse:
 def enter_paper_questionnaires(request: Request, number: str, stack: uuid.UUID) -> HttpResponse:
     """Type in questionnaires one after another by keyboard; the channel carries over to the next."""
     viewer, one = request.viewer, get_staff_survey_or_404(request, number)
-    rows = asking.list_stack_answers(viewer, one, stack)
+    rows = survey_queries.list_stack_answers(viewer, one, stack)
     last = rows.first()
     initial = {"door": last.door if last else "paper"}
     form = AnswerForm(
-        request.POST or None, survey=one, questions=asking.list_localized_questions(one), typed=True, initial=initial
+        request.POST or None,
+        survey=one,
+        questions=survey_queries.list_localized_questions(one),
+        typed=True,
+        initial=initial,
     )
     if request.method == "POST":
         if form.is_valid():
@@ -82,7 +86,7 @@ def enter_paper_questionnaires(request: Request, number: str, stack: uuid.UUID) 
                     stack=stack,
                     key=data["key"],
                 )
-                voice = asking.get_answer_voice_number(kept)
+                voice = survey_queries.get_answer_voice_number(kept)
                 said = _("已保存。")
                 if voice:
                     said = _("已保存。留言已登记为诉求，编号 %(number)s；点编号可打印回执。") % {"number": voice}

@@ -18,9 +18,8 @@ from mulin.apps.surveys.actions import population, sampling
 from mulin.apps.surveys.actions.lifecycle import RUN_SURVEY_PERMISSION
 from mulin.apps.surveys.desk.record import build_survey_link, get_staff_survey_or_404
 from mulin.apps.surveys.models import CountingUnit, Survey
-from mulin.apps.surveys.queries import export
-from mulin.apps.surveys.queries import sampling_frame as frames
-from mulin.apps.surveys.queries import surveys as asking
+from mulin.apps.surveys.queries import export, sampling_frame
+from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY, mark_as_download
 from mulin.core.exports.spreadsheets import build_csv
@@ -65,7 +64,10 @@ class PopulationFiguresForm(forms.Form):
 
 def _build_population_table(survey: Survey) -> dict[str, Any]:
     """Tabulate the population figures used for weighting, by community and age group, with their sources."""
-    figures, places = asking.list_population_figures(survey), {place.path: place for place in list_communities()}
+    figures, places = (
+        survey_queries.list_population_figures(survey),
+        {place.path: place for place in list_communities()},
+    )
     counts: dict[str, dict[str, int]] = {}
     for row in figures:
         counts.setdefault(row.place_path, {})[row.age] = row.count
@@ -136,9 +138,9 @@ def show_survey_sample(request: Request, number: str) -> HttpResponse:
         facts="surveys/sample_facts.html",
         context=lambda: {
             "survey": one,
-            "sizes": sum(frames.get_stratum_sample_sizes(one).values()),
+            "sizes": sum(sampling_frame.get_stratum_sample_sizes(one).values()),
             "sealed": actions["draw"].offered,
-            "whole": frames.count_eligible_households(one),
+            "whole": sampling_frame.count_eligible_households(one),
             "known": _build_population_table(one),
             "people": one.counting == CountingUnit.PERSON,
         },

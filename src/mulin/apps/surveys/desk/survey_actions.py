@@ -15,7 +15,7 @@ from mulin.apps.surveys.actions.lifecycle import SurveyPlan
 from mulin.apps.surveys.desk.record import build_survey_link
 from mulin.apps.surveys.forms import ExtendDeadlineForm, QuestionForm, SurveyPlanForm, TypoCorrectionForm
 from mulin.apps.surveys.models import Survey
-from mulin.apps.surveys.queries import surveys as asking
+from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.core.places.models import Place
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
@@ -25,7 +25,7 @@ def _build_question_actions(request: Request, one: Survey) -> dict[str, Action]:
     number, by = one.thread.number, request.viewer
     editable = one.state == Survey.State.DRAFT and not one.yearly
     key = request.POST.get("question") or request.GET.get("question", "")
-    asked = next((question for question in asking.list_survey_questions(one) if question.key == key), None)
+    asked = next((question for question in survey_queries.list_survey_questions(one) if question.key == key), None)
 
     def add(form: QuestionForm) -> str:
         lifecycle.add_survey_question(number=number, asked=form.question(), by=by)
@@ -43,7 +43,7 @@ def _build_question_actions(request: Request, one: Survey) -> dict[str, Action]:
         "add": Action(
             _("添加题目"),
             add,
-            partial(QuestionForm, before=asking.list_localized_questions(one)),
+            partial(QuestionForm, before=survey_queries.list_localized_questions(one)),
             offered=editable,
             success=_("已添加，可以继续添加下一题。"),
             button=_("保存题目"),
@@ -106,8 +106,8 @@ def _build_plan_actions(request: Request, one: Survey) -> dict[str, Action]:
 def build_survey_actions(request: Request, one: Survey) -> dict[str, Action]:
     """Build all actions of a survey's page; the caller has checked that the viewer runs the survey."""
     number, by, now = one.thread.number, request.viewer, timezone.now()
-    too_few = one.state != Survey.State.DRAFT and asking.count_survey_responses(one).too_few
-    closed, can_reopen = one.state == Survey.State.CLOSED, bool(asking.find_reopen_deadline(one, now))
+    too_few = one.state != Survey.State.DRAFT and survey_queries.count_survey_responses(one).too_few
+    closed, can_reopen = one.state == Survey.State.CLOSED, bool(survey_queries.find_reopen_deadline(one, now))
 
     def make_final(_form: object) -> str:
         lifecycle.finalize_survey_closing(number=number, by=by, now=now)
@@ -119,7 +119,7 @@ def build_survey_actions(request: Request, one: Survey) -> dict[str, Action]:
         "open": Action(
             _("开始调查"),
             lambda _form: lifecycle.open_survey(number=number, by=by, now=now),
-            offered=one.state == Survey.State.DRAFT and bool(asking.list_survey_questions(one)),
+            offered=one.state == Survey.State.DRAFT and bool(survey_queries.list_survey_questions(one)),
             note=_("开始后问卷对外公开，不能撤回；题目不能再改，只能更正错别字。"),
             success=_("调查已开始。"),
             icon="send",

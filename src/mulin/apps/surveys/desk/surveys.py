@@ -23,8 +23,8 @@ from mulin.apps.surveys.desk.survey_actions import build_survey_actions
 from mulin.apps.surveys.entry_text import ENTRY_TEXTS, describe_survey_entry
 from mulin.apps.surveys.forms import SurveyPlanForm, describe_survey_questions
 from mulin.apps.surveys.models import CountingUnit, Survey
-from mulin.apps.surveys.queries import sampling_frame as frames
-from mulin.apps.surveys.queries import surveys as asking
+from mulin.apps.surveys.queries import sampling_frame
+from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.apps.surveys.queries.results import build_results_context
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.results import MIN_CELL_SIZE
@@ -99,7 +99,7 @@ def list_staff_surveys(request: Request) -> HttpResponse:
     returned = Count("answers", filter=Q(answers__replaced_at=None))
     listing = Listing(
         title=TITLE,
-        rows=asking.list_visible_surveys(request.viewer, "desk").annotate(returned=returned),
+        rows=survey_queries.list_visible_surveys(request.viewer, "desk").annotate(returned=returned),
         views=[ListTab(_("全部")), *(ListTab(str(cell.text), f"?state={code}") for code, cell in STATES.items())],
         filters=[
             SearchFilter(_("标题或编号"), ["title", "thread__number"], storable=True),
@@ -131,17 +131,17 @@ def _summarize_responses(one: Survey) -> dict[str, Any]:
     """Return a survey's response counts by stratum, and by age beside the expected counts."""
     names = {place.path: place.title for place in Place.objects.filter(kind__in=COMMUNITIES)}
     people: dict[str, int] = {}
-    for figure in asking.list_population_figures(one):
+    for figure in survey_queries.list_population_figures(one):
         people[figure.age] = people.get(figure.age, 0) + figure.count
-    answered, whole = asking.count_answers_by_age(one), sum(people.values())
+    answered, whole = survey_queries.count_answers_by_age(one), sum(people.values())
     total = sum(answered.values())
     ages = [
         (rules.format_age_group(age), answered.get(age, 0), total * people.get(age, 0) // whole if whole else None)
         for age in rules.list_age_groups(one.youngest, one.oldest)
     ]
     strata = [
-        row | {"label": frames.format_stratum_label(row["stratum"], names)}
-        for row in asking.count_outcomes_by_stratum(one)
+        row | {"label": sampling_frame.format_stratum_label(row["stratum"], names)}
+        for row in survey_queries.count_outcomes_by_stratum(one)
     ]
     return {
         "strata": strata,
@@ -185,7 +185,7 @@ def _build_survey_record(request: Request, one: Survey) -> Record:
     viewer, link = request.viewer, build_survey_link(one)
 
     def build_context() -> dict[str, Any]:
-        questions, draft = asking.list_localized_questions(one), one.state == Survey.State.DRAFT
+        questions, draft = survey_queries.list_localized_questions(one), one.state == Survey.State.DRAFT
         return {
             "survey": one,
             "state": STATES[one.state],
@@ -196,10 +196,10 @@ def _build_survey_record(request: Request, one: Survey) -> Record:
             "draft": draft,
             "open": one.state == Survey.State.OPEN,
             "going": find_recent_paper_stack(viewer, one) if one.state == Survey.State.OPEN else None,
-            "back_until": asking.find_reopen_deadline(one, timezone.now()),
+            "back_until": survey_queries.find_reopen_deadline(one, timezone.now()),
             "outcomes": OUTCOMES,
             "least": MIN_CELL_SIZE,
-            **({} if draft else {"counts": asking.count_survey_responses(one), **_summarize_responses(one)}),
+            **({} if draft else {"counts": survey_queries.count_survey_responses(one), **_summarize_responses(one)}),
         }
 
     return Record(
@@ -289,8 +289,8 @@ def preview_survey_results(request: Request, number: str) -> HttpResponse:
     """Show a closed survey's results as they will be published, to those who run it."""
     one = get_staff_survey_or_404(request, number)
     gate.require_permission(request.viewer, RUN_SURVEY_PERMISSION, one)
-    if one.state == Survey.State.CLOSED and not asking.find_reopen_deadline(one, timezone.now()):
+    if one.state == Survey.State.CLOSED and not survey_queries.find_reopen_deadline(one, timezone.now()):
         with refusal_as_message(request):
-            one.results = canon.to_canonical_json(asking.compute_survey_results(one))  # not saved
+            one.results = canon.to_canonical_json(survey_queries.compute_survey_results(one))  # not saved
             return render(request, "surveys/preview.html", {"survey": one, **build_results_context(one)})
     return redirect("surveys:desk", number=one.thread.number)

@@ -155,10 +155,26 @@ def is_question_asked(asked: Question, values: Mapping[str, Sequence[int]]) -> b
 def parse_natural_number(text: str) -> int | None:
     """Parse a non-negative integer in digits or Chinese; return None if invalid or vague (七八: 7 or 8).
 
-    >>> parse_natural_number("１２"), parse_natural_number("二十三"), parse_natural_number("两百"), parse_natural_number(" 7 "), parse_natural_number("二〇二六"), parse_natural_number("多"), parse_natural_number("-3")
-    (12, 23, 200, 7, 2026, None, None)
-    >>> parse_natural_number("七八"), parse_natural_number("五六十"), parse_natural_number("两三百")
-    (None, None, None)
+    >>> parse_natural_number("１２")
+    12
+    >>> parse_natural_number("二十三")
+    23
+    >>> parse_natural_number("两百")
+    200
+    >>> parse_natural_number(" 7 ")
+    7
+    >>> parse_natural_number("二〇二六")
+    2026
+    >>> parse_natural_number("多") is None
+    True
+    >>> parse_natural_number("-3") is None
+    True
+    >>> parse_natural_number("七八") is None
+    True
+    >>> parse_natural_number("五六十") is None
+    True
+    >>> parse_natural_number("两三百") is None
+    True
     """
     try:
         number = parsing.parse_int(text)
@@ -303,8 +319,10 @@ def describe_respondent_rule(youngest: int, oldest: int) -> str:
 def is_typo_correction(was: str, now: str) -> bool:
     """Return whether two wordings differ in so few characters that the question is still the same.
 
-    >>> is_typo_correction("您家几口人?", "您家有几口人？"), is_typo_correction("要不要食堂？", "您最怕什么，为什么怕？")
-    (True, False)
+    >>> is_typo_correction("您家几口人?", "您家有几口人？")
+    True
+    >>> is_typo_correction("要不要食堂？", "您最怕什么，为什么怕？")
+    False
     """
     blocks = SequenceMatcher(None, was, now, autojunk=False).get_matching_blocks()
     return bool(now.strip()) and max(len(was), len(now)) - sum(block.size for block in blocks) <= min(

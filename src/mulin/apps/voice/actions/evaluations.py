@@ -116,7 +116,7 @@ def record_evaluation(
     with _voice_matter_transaction(voice, by=by, now=now, key=key) as transition:
         row, number = lock_voice(voice), transition.thread.number
         if transition.is_replay:
-            # Not `_may_judge`: the first submission may have changed what that looks at.
+            # Not `_require_may_evaluate`: the first submission may have changed what that looks at.
             if not (gate.has_permission(by, "own", row) or gate.has_permission(by, "voice.judge", row)):
                 raise Http404
             return transition.matter

@@ -9,7 +9,7 @@ from typing import Any
 from mulin.apps.voice.models import Commitment, Matter, Round
 from mulin.apps.voice.rules import matter as rules
 from mulin.apps.voice.rules.deadlines import to_deadline_day
-from mulin.apps.voice.rules.state import RoundState as Turn
+from mulin.apps.voice.rules.state import RoundState
 from mulin.core.groups.models import Group
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry, Thread
@@ -46,7 +46,7 @@ def build_matter_columns(state: rules.MatterState) -> dict[str, Any]:
     }
 
 
-def build_round_columns(turn: Turn) -> dict[str, Any]:
+def build_round_columns(turn: RoundState) -> dict[str, Any]:
     """Return a round's projected column values, except the unit, which is a foreign key."""
     return {
         "started_at": turn.started_at,
@@ -68,7 +68,7 @@ def to_month_number(day: date) -> int:
     return day.year * 100 + day.month
 
 
-def save_matter_rounds(matter: Matter, turns: Iterable[Turn]) -> None:
+def save_matter_rounds(matter: Matter, turns: Iterable[RoundState]) -> None:
     """Update or create the `Round` rows for these rounds of a matter."""
     for turn in turns:
         holds = str(matter.holder.uuid) == turn.unit
@@ -79,7 +79,7 @@ def save_matter_rounds(matter: Matter, turns: Iterable[Turn]) -> None:
 
 
 def save_matter_state(
-    writer: RegisterWriter, matter: Matter, state: rules.MatterState, known: Collection[Turn] = ()
+    writer: RegisterWriter, matter: Matter, state: rules.MatterState, known: Collection[RoundState] = ()
 ) -> None:
     """Save a matter's state to its columns, its thread, and its rounds other than the unchanged `known` ones."""
     fresh = {name: value for name, value in build_matter_columns(state).items() if getattr(matter, name) != value}
@@ -114,7 +114,7 @@ def save_commitment_dates(matter: Matter, state: rules.MatterState) -> None:
             row.save(update_fields=["due_on", "first_on", "wanted_on"])
 
 
-def _round_matches_state(row: Round, turn: Turn) -> bool:
+def _round_matches_state(row: Round, turn: RoundState) -> bool:
     said = build_round_columns(turn)
     return str(row.unit.uuid) == turn.unit and all(getattr(row, name) == value for name, value in said.items())
 

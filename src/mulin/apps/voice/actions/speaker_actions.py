@@ -32,7 +32,7 @@ WITH_WORDS = frozenset({SpeakerAction.MORE, SpeakerAction.AGAIN})
 def run_speaker_action(
     *, number: str, what: str, text: str, by: Viewer, now: datetime, for_unit: bool = False, key: str = ""
 ) -> None:
-    """Run one `SpeakerAction` action on a voice; `for_unit` means the speaker was told that the unit reads the text."""
+    """Run one `SpeakerAction` on a voice; `for_unit` means the speaker was told that the unit reads the text."""
     if what in WITH_WORDS and not text.strip():
         raise Refusal(_("要补充的话还没有写。"))
     ways: dict[str, Callable[[], object]] = {

@@ -15,7 +15,7 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.voice.actions.routes import add_route, end_route
 from mulin.apps.voice.forms.rules import RouteForm
 from mulin.apps.voice.models import Route
-from mulin.apps.voice.queries import categories as known
+from mulin.apps.voice.queries import categories as category_queries
 from mulin.apps.voice.queries import routes
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.groups.queries import list_responsible_units
@@ -52,7 +52,7 @@ def _build_end_date_cell(row: Route) -> Cell:
 
 
 def _format_route_category(row: Route) -> str:
-    return known.get_category_name(row.category) if row.category else _("所有的事")
+    return category_queries.get_category_name(row.category) if row.category else _("所有的事")
 
 
 @declare_page_access(verb=VERB, post=True)
@@ -86,7 +86,7 @@ def list_unit_routes(request: Request) -> HttpResponse:
         ],
         filters=[
             SearchFilter(_("地方或单位"), ["place__name", "unit__name"], storable=True),
-            ChoiceFilter("category", _("类别"), known.get_current_category_names().items()),
+            ChoiceFilter("category", _("类别"), category_queries.get_current_category_names().items()),
         ],
         actions={"add": add},
         primary="add",
@@ -98,7 +98,7 @@ def list_unit_routes(request: Request) -> HttpResponse:
         request,
         listing,
         "voice/routes.html",
-        {"gaps": routes.find_route_gaps(known.get_current_category_names().items(), day=today)},
+        {"gaps": routes.find_route_gaps(category_queries.get_current_category_names().items(), day=today)},
     )
 
 

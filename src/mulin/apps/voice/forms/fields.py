@@ -15,7 +15,7 @@ from mulin.apps.voice.rules.text_cleaning import clean_limited_text, strip_unsto
 from mulin.core.forms.fields import refusal_as_validation_error
 from mulin.core.groups.models import Group
 from mulin.core.people import phone
-from mulin.core.places.normalization import collapse_whitespace as one_line
+from mulin.core.places.normalization import collapse_whitespace
 
 UNIT_READS = _("办这件事的单位会看到这些，看不到您的名字。")  # what is typed below it is marked as told so
 TELL_SPEAKER_FIRST = _("请先告诉本人：办事的单位会看到这些话，看不到名字。")
@@ -40,7 +40,7 @@ class NameField(forms.CharField):
 
     def to_python(self, value: Any) -> str:
         """Return the name on one line, without characters that cannot be stored."""
-        return super().to_python(one_line(value) if isinstance(value, str) else value) or ""
+        return super().to_python(collapse_whitespace(value) if isinstance(value, str) else value) or ""
 
     def validate(self, value: Any) -> None:
         """Reject a value that looks like a phone number."""
@@ -89,7 +89,7 @@ class LocationField(forms.CharField):
 
     def to_python(self, value: Any) -> str:
         """Return the location on one line, without characters that cannot be stored."""
-        return super().to_python(one_line(value) if isinstance(value, str) else value) or ""
+        return super().to_python(collapse_whitespace(value) if isinstance(value, str) else value) or ""
 
     def validate(self, value: Any) -> None:
         """Reject a location that is too long, with the length rule's own message."""

@@ -8,7 +8,7 @@ from django import forms
 from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.queries import categories as known
+from mulin.apps.voice.queries import categories as category_queries
 from mulin.core.forms.fields import DayField, WholeNumberField
 from mulin.core.groups.models import Group
 from mulin.core.places.models import Place
@@ -66,7 +66,7 @@ class RouteForm(forms.Form):
     def __init__(self, *args: Any, places: QuerySet[Place], units: QuerySet[Group], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.fields["place"].queryset = places  # type: ignore[attr-defined]
-        self.fields["category"].choices = [("", _("所有的事")), *known.get_current_category_names().items()]  # type: ignore[attr-defined]
+        self.fields["category"].choices = [("", _("所有的事")), *category_queries.get_current_category_names().items()]  # type: ignore[attr-defined]
         self.fields["unit"].queryset = units  # type: ignore[attr-defined]
 
 

@@ -10,7 +10,7 @@ from django.db.models import QuerySet
 from django.utils.timezone import localtime
 
 from mulin.apps.voice.models import Matter
-from mulin.apps.voice.queries import categories as known
+from mulin.apps.voice.queries import categories as category_queries
 from mulin.apps.voice.rules.matter import JUDGING, Phase
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict, get_community_path, list_communities
@@ -52,7 +52,7 @@ def serialize_matter(matter: Matter, near: dict[str, Place]) -> dict[str, Any]:
         "title": matter.title,
         "description": matter.description,
         "category": matter.category,
-        "category_name": known.get_category_name(matter.category),
+        "category_name": category_queries.get_category_name(matter.category),
         "place": home,
         "place_name": place.name if place else "",
         "place_name_en": place.name_en if place else "",

@@ -16,10 +16,10 @@ from mulin.apps.voice.queries import categories
 from mulin.apps.voice.rules.routing import choose_route
 from mulin.core.db import shared_cache
 from mulin.core.groups.models import Group, GroupKind
-from mulin.core.groups.queries import NAMES as UNITS
+from mulin.core.groups.queries import NAMES as UNIT_NAMES
 from mulin.core.groups.queries import get_subdistrict_office
 from mulin.core.places.models import Place
-from mulin.core.places.queries import NAMES as PLACES
+from mulin.core.places.queries import NAMES as PLACE_NAMES
 from mulin.core.places.queries import list_communities
 
 KEY, SECONDS = "mulin.routes", 60
@@ -53,12 +53,12 @@ def describe_assignment_reason(why: AssignmentReason | str) -> str:
     if why["by"] == FALLBACK:
         return _("分工表里没有写谁管“%(what)s”，由%(office)s兜底") % {
             "what": what,
-            "office": UNITS.translate_name(why["office"]),
+            "office": UNIT_NAMES.translate_name(why["office"]),
         }
     return _("按分工表：%(place)s的%(what)s归%(unit)s（%(source)s）") % {
-        "place": PLACES.translate_name(why["place"]),
+        "place": PLACE_NAMES.translate_name(why["place"]),
         "what": what,
-        "unit": UNITS.translate_name(why["unit"]),
+        "unit": UNIT_NAMES.translate_name(why["unit"]),
         "source": _(why["source"]),
     }
 

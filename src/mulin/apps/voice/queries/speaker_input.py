@@ -114,7 +114,10 @@ def _build_text_literal(kind: str) -> Value:
 
 @cache
 def _build_supplement_querysets() -> tuple[QuerySet[Any, Any], ...]:
-    """Build the evaluation, supplement, photo and recording querysets with `_SupplementRow`'s columns; only copies run."""
+    """Build the evaluation, supplement, photo and recording querysets with the columns of `_SupplementRow`.
+
+    They are built once and cached, so callers run only copies of them.
+    """
     no, none = Value(value=False), Value(0)
     no_file = [Cast(Value(None), field) for field in FILE_COLUMNS.values()]
     judged = Evaluation.objects.values_list(

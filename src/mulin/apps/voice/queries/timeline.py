@@ -22,7 +22,7 @@ from mulin.apps.voice.rules.relayed_answers import UNIT_ROLES
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.groups.queries import NAMES
 from mulin.core.i18n.language import format_deadline, format_short_date
-from mulin.core.places.queries import NAMES as PLACES
+from mulin.core.places.queries import NAMES as PLACE_NAMES
 from mulin.core.records.days import ZONE
 from mulin.core.records.entry_text import get_resident_label
 from mulin.core.records.models import Attachment, Entry, Thread
@@ -130,7 +130,7 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
     "speaker_corrected": lambda _fact: (_("改正了这条民声是谁说的"), ""),
     "answered": lambda fact: (_("导入以前已经答复过") if "elsewhere" in fact else _("当场作了答复"), ""),
     "passed_on": lambda fact: (
-        _("转给%(place)s接着办，编号和时限不变") % {"place": PLACES.translate_name(fact["to_name"])},
+        _("转给%(place)s接着办，编号和时限不变") % {"place": PLACE_NAMES.translate_name(fact["to_name"])},
         fact["text"],
     ),
     "ticket_noted": lambda fact: (_("登记了热线工单的信息"), ""),

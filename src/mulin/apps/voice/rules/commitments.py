@@ -22,13 +22,13 @@ from mulin.apps.voice.rules.state import (
     parse_entry_datetime,
 )
 from mulin.core.records.days import end_of_day
-from mulin.core.records.writing import EntryData as Said
+from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal, require
 
 NEAREST = {"clock": "nearest"}
 
 
-def _compute_commitment_deadline(state: MatterState, said: Said) -> datetime | None:
+def _compute_commitment_deadline(state: MatterState, said: EntryData) -> datetime | None:
     if said.payload.get("clock") == NEAREST["clock"]:
         return state.nearest
     days = [promise.due for promise in state.open_promises]
@@ -41,14 +41,14 @@ def _replace_commitment(state: MatterState, changed: CommitmentState) -> MatterS
     )
 
 
-def _get_open_commitment(state: MatterState, said: Said) -> CommitmentState:
+def _get_open_commitment(state: MatterState, said: EntryData) -> CommitmentState:
     for promise in state.open_promises:
         if promise.id == said.payload["id"]:
             return promise
     raise Refusal(_("这项承诺已经办结，或者没有这项承诺。"))
 
 
-def apply_commitment_made(state: MatterState, said: Said) -> MatterState:
+def apply_commitment_made(state: MatterState, said: EntryData) -> MatterState:
     """Add a commitment with its due date to a matter's state."""
     require(state.phase in ANSWERING, _("现在不能承诺：这件事不在办理中。"))
     fact = said.payload
@@ -65,7 +65,7 @@ def apply_commitment_made(state: MatterState, said: Said) -> MatterState:
     return replace(after, due=_compute_commitment_deadline(after, said))
 
 
-def apply_date_brought_forward(state: MatterState, said: Said) -> MatterState:
+def apply_date_brought_forward(state: MatterState, said: EntryData) -> MatterState:
     """Move a commitment to an earlier date, which needs no approval."""
     promise, day = _get_open_commitment(state, said), parse_entry_date(said.payload["due"])
     require(day < promise.due, _("这一天不比原来的早。"))
@@ -73,7 +73,7 @@ def apply_date_brought_forward(state: MatterState, said: Said) -> MatterState:
     return replace(after, due=_compute_commitment_deadline(after, said))
 
 
-def apply_extension_requested(state: MatterState, said: Said) -> MatterState:
+def apply_extension_requested(state: MatterState, said: EntryData) -> MatterState:
     """Record a request for a later date; the deadline is unchanged until somebody else approves it."""
     require(state.phase is Phase.PROMISED and state.open_promises, _("还没有承诺，没有日子可改。"))
     due = parse_entry_date(said.payload["due"])
@@ -85,7 +85,7 @@ def apply_extension_requested(state: MatterState, said: Said) -> MatterState:
     return replace(_replace_commitment(state, replace(promise, wanted=due)), proposal=None)
 
 
-def apply_extension_approved(state: MatterState, said: Said) -> MatterState:
+def apply_extension_approved(state: MatterState, said: EntryData) -> MatterState:
     """Make the requested later date the due date of a commitment or plan."""
     require(state.asked_day, _("没有待审核的延期申请。"))
     if state.phase is Phase.PLANNED and state.proposal:
@@ -108,7 +108,7 @@ def apply_extension_approved(state: MatterState, said: Said) -> MatterState:
     return replace(after, due=_compute_commitment_deadline(after, said))
 
 
-def apply_extension_refused(state: MatterState, said: Said) -> MatterState:
+def apply_extension_refused(state: MatterState, said: EntryData) -> MatterState:
     """Drop the requested later date, keeping the promised one."""
     require(state.asked_day, _("没有待审核的延期申请。"))
     if said.payload.get("id"):
@@ -116,13 +116,13 @@ def apply_extension_refused(state: MatterState, said: Said) -> MatterState:
     return replace(state, proposal=None)
 
 
-def apply_commitment_missed(state: MatterState, said: Said) -> MatterState:
+def apply_commitment_missed(state: MatterState, said: EntryData) -> MatterState:
     """Make the earliest open commitment the deadline, even where the latest one had been."""
     require(state.phase is Phase.PROMISED, _("还没有承诺，没有日子可改。"))
     return replace(state, due=_compute_commitment_deadline(state, said))
 
 
-def apply_commitment_delivered(state: MatterState, said: Said) -> MatterState:
+def apply_commitment_delivered(state: MatterState, said: EntryData) -> MatterState:
     """Mark a commitment as delivered; after the last one the evaluation window opens."""
     require(state.phase is Phase.PROMISED, _("还没有承诺过，请先承诺时限。"))
     after = _replace_commitment(state, replace(_get_open_commitment(state, said), delivered=True))
@@ -139,7 +139,7 @@ def apply_commitment_delivered(state: MatterState, said: Said) -> MatterState:
     )
 
 
-def apply_commitment_released(state: MatterState, said: Said) -> MatterState:
+def apply_commitment_released(state: MatterState, said: EntryData) -> MatterState:
     """Drop a commitment whose resolution was revoked; if no other is open, the holder must answer again."""
     require(state.phase is Phase.PROMISED, _("这项承诺已经办结，或者没有这项承诺。"))
     gone = _get_open_commitment(state, said)

@@ -7,7 +7,7 @@ from dataclasses import replace
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.rules.state import MatterState, Phase, UndoableAcceptance
-from mulin.core.records.writing import EntryData as Said
+from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal, require
 
 ACCEPTANCE_UNDONE = "acceptance_taken_back"
@@ -16,7 +16,9 @@ UNDO_BLOCKING_EVENT_TYPES = frozenset({"progress", "handover_proposed"})  # all 
 HANDOVER_PHASES = frozenset({Phase.ACCEPTED, Phase.PLANNED})
 
 
-def track_undoable_acceptance(before: MatterState | None, after: MatterState, said: Said) -> UndoableAcceptance | None:
+def track_undoable_acceptance(
+    before: MatterState | None, after: MatterState, said: EntryData
+) -> UndoableAcceptance | None:
     """Return the acceptance that can still be undone after one more entry, or None."""
     if before is not None and said.verb in ACCEPTANCE_EVENT_TYPES:
         relayed = said.on_behalf_of.startswith("unit:")
@@ -26,7 +28,7 @@ def track_undoable_acceptance(before: MatterState | None, after: MatterState, sa
     return after.acceptance if after.phase is Phase.ACCEPTED and said.verb not in UNDO_BLOCKING_EVENT_TYPES else None
 
 
-def apply_acceptance_undone(state: MatterState, _said: Said) -> MatterState:
+def apply_acceptance_undone(state: MatterState, _said: EntryData) -> MatterState:
     """Restore a matter's state from before its acceptance; its clock never stopped."""
     was = state.acceptance
     if was is None:
@@ -35,7 +37,7 @@ def apply_acceptance_undone(state: MatterState, _said: Said) -> MatterState:
     return replace(stood, handover=was.handover, acceptance=None)
 
 
-def apply_handover_proposed(state: MatterState, said: Said) -> MatterState:
+def apply_handover_proposed(state: MatterState, said: EntryData) -> MatterState:
     """Record that another unit is asked to take a matter over; the holder is unchanged."""
     require(state.phase in HANDOVER_PHASES, _("已签收、还没有承诺的事项才能转派；没有签收的，请退单。"))
     require(not state.handover, _("已经在等另一家单位签收了。"))
@@ -43,7 +45,7 @@ def apply_handover_proposed(state: MatterState, said: Said) -> MatterState:
     return replace(state, handover=said.payload["to"])
 
 
-def apply_handover_accepted(state: MatterState, said: Said) -> MatterState:
+def apply_handover_accepted(state: MatterState, said: EntryData) -> MatterState:
     """Make the other unit the matter's holder; the clock runs on."""
     fact = said.payload
     require(state.handover and fact["to"] == state.handover, _("没有人申请转派这个事项。"))
@@ -51,7 +53,7 @@ def apply_handover_accepted(state: MatterState, said: Said) -> MatterState:
     return replace(state, phase=Phase.ACCEPTED, holder=fact["to"], level=level, owners=owners, handover="")
 
 
-def apply_handover_refused(state: MatterState, said: Said) -> MatterState:  # noqa: ARG001
+def apply_handover_refused(state: MatterState, said: EntryData) -> MatterState:  # noqa: ARG001
     """Clear a proposed handover; the matter stays with its holder."""
     require(state.handover, _("没有人申请转派这个事项。"))
     return replace(state, handover="")

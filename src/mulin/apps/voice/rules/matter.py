@@ -30,7 +30,7 @@ from mulin.apps.voice.rules.state import (
     parse_entry_datetime,
 )
 from mulin.core.records.days import end_of_day
-from mulin.core.records.writing import EntryData as Said
+from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal, require
 
 __all__ = [
@@ -57,7 +57,7 @@ UNIT_ANSWER_EVENT_TYPES = frozenset(
 )
 
 
-def _apply_opened(_state: None, said: Said) -> MatterState:
+def _apply_opened(_state: None, said: EntryData) -> MatterState:
     fact = said.payload
     return MatterState(
         phase=Phase.OPEN,
@@ -78,7 +78,7 @@ def _apply_opened(_state: None, said: Said) -> MatterState:
     )
 
 
-def _apply_voice_linked(state: MatterState, said: Said) -> MatterState:
+def _apply_voice_linked(state: MatterState, said: EntryData) -> MatterState:
     voice = said.payload["voice"]
     require(state.phase is not Phase.MERGED, _("这件事已经并入另一件，请到那一件去关联。"))
     require(
@@ -98,12 +98,12 @@ def _apply_voice_linked(state: MatterState, said: Said) -> MatterState:
     return speakers.mark_joined_voice(after, voice, said.payload)
 
 
-def _apply_speakers_marked(state: MatterState, said: Said) -> MatterState:
+def _apply_speakers_marked(state: MatterState, said: EntryData) -> MatterState:
     require(state.phase in LIVE | JUDGING, _("这件事已经了结，当时怎么数的就怎么算。"))
     return speakers.apply_speaker_marks(state, said.payload)
 
 
-def _apply_voice_unlinked(state: MatterState, said: Said) -> MatterState:
+def _apply_voice_unlinked(state: MatterState, said: EntryData) -> MatterState:
     voice = said.payload["voice"]
     require(voice in state.voices, _("这条诉求不在这个事项里。"))
     require(len(state.voices) > 1, _("一个事项至少要有一条诉求；要撤掉，请合并到另一个事项。"))
@@ -121,16 +121,16 @@ def _apply_voice_unlinked(state: MatterState, said: Said) -> MatterState:
     return replace(state, voices=stay, clock_start=start, due=due)
 
 
-def _apply_recategorised(state: MatterState, said: Said) -> MatterState:
+def _apply_recategorised(state: MatterState, said: EntryData) -> MatterState:
     require(said.payload["category"] != state.category, _("已经是这个类别了。"))
     return replace(state, category=said.payload["category"])
 
 
-def _apply_title_edited(state: MatterState, said: Said) -> MatterState:
+def _apply_title_edited(state: MatterState, said: EntryData) -> MatterState:
     return replace(state, title=said.payload["title"])
 
 
-def _apply_unit_assigned(state: MatterState, said: Said) -> MatterState:
+def _apply_unit_assigned(state: MatterState, said: EntryData) -> MatterState:
     require(
         state.phase in {Phase.OPEN, Phase.ASKED, Phase.RETURNED, Phase.ACCEPTED, Phase.PLANNED},
         _("现在不能再派给别的单位：已经有单位签收，或者正在回访。"),
@@ -139,19 +139,19 @@ def _apply_unit_assigned(state: MatterState, said: Said) -> MatterState:
     return replace(state, phase=Phase.ASKED, holder=fact["to"], level=max(state.level, fact["level"]), milestone="")
 
 
-def _apply_accepted(state: MatterState, said: Said) -> MatterState:  # noqa: ARG001
+def _apply_accepted(state: MatterState, said: EntryData) -> MatterState:  # noqa: ARG001
     require(state.phase in {Phase.ASKED, Phase.OPEN, Phase.RETURNED}, _("这个事项现在不在待签收状态。"))
     return replace(state, phase=Phase.ACCEPTED, owners=state.owners | {state.holder})
 
 
-def _apply_declined(state: MatterState, said: Said) -> MatterState:
+def _apply_declined(state: MatterState, said: EntryData) -> MatterState:
     require(
         state.phase in {Phase.ASKED, Phase.ACCEPTED}, _("已经承诺的事项不能退单；请说明无法办理的理由，或申请延期。")
     )
     return replace(state, phase=Phase.RETURNED, holder=said.payload["back_to"])
 
 
-def _apply_milestone_set(state: MatterState, said: Said) -> MatterState:
+def _apply_milestone_set(state: MatterState, said: EntryData) -> MatterState:
     require(state.phase in ANSWERING, _("现在不能列入计划：这件事不在办理中。"))
     require(not state.open_promises, _("已经有承诺在办，不能改成列入计划；需要时请申请延期。"))
     fact = said.payload
@@ -163,12 +163,12 @@ def _apply_milestone_set(state: MatterState, said: Said) -> MatterState:
     )
 
 
-def _apply_progress_reported(state: MatterState, said: Said) -> MatterState:  # noqa: ARG001
+def _apply_progress_reported(state: MatterState, said: EntryData) -> MatterState:  # noqa: ARG001
     require(state.phase in ANSWERING | {Phase.MEETING}, _("这件事不在办理中，不能记进展。"))
     return state
 
 
-def _apply_explained(state: MatterState, said: Said) -> MatterState:
+def _apply_explained(state: MatterState, said: EntryData) -> MatterState:
     require(state.phase in ANSWERING, _("这件事不在办理中，不能说明办不了。"))
     return replace(
         state,
@@ -182,7 +182,7 @@ def _apply_explained(state: MatterState, said: Said) -> MatterState:
     )
 
 
-def _apply_evaluation(state: MatterState, said: Said) -> MatterState:
+def _apply_evaluation(state: MatterState, said: EntryData) -> MatterState:
     fact = said.payload
     late = "filled_on" in fact  # on paper within the window, and typed in after it
     require(state.phase in JUDGING or (late and state.phase is Phase.CLOSED), _("现在不是评议的时候：要等办完以后。"))
@@ -197,7 +197,7 @@ def _apply_evaluation(state: MatterState, said: Said) -> MatterState:
     return replace(state, judged={**state.judged, fact["voice"]: judgement})
 
 
-def _apply_matter_closed(state: MatterState, said: Said) -> MatterState:
+def _apply_matter_closed(state: MatterState, said: EntryData) -> MatterState:
     require(state.phase in JUDGING, _("没有在评议的事可以了结。"))
     return replace(
         state,
@@ -210,12 +210,12 @@ def _apply_matter_closed(state: MatterState, said: Said) -> MatterState:
     )
 
 
-def _apply_outcome_recounted(state: MatterState, said: Said) -> MatterState:
+def _apply_outcome_recounted(state: MatterState, said: EntryData) -> MatterState:
     require(state.phase is Phase.CLOSED, _("没有了结的事不用重新算。"))
     return replace(state, outcome=Outcome(said.payload["outcome"]))
 
 
-def _apply_reopened(state: MatterState, said: Said) -> MatterState:
+def _apply_reopened(state: MatterState, said: EntryData) -> MatterState:
     require(state.phase in JUDGING | {Phase.CLOSED}, _("还在办的事不用重新打开。"))
     fact = said.payload
     level = fact["level"]
@@ -240,12 +240,12 @@ def _apply_reopened(state: MatterState, said: Said) -> MatterState:
     )
 
 
-def _apply_meeting_held(state: MatterState, said: Said) -> MatterState:
+def _apply_meeting_held(state: MatterState, said: EntryData) -> MatterState:
     require(state.phase is Phase.MEETING, _("这件事不在等会议。"))
     return replace(state, phase=Phase.OPEN, due=parse_entry_datetime(said.payload["due"]), clock_start=said.at)
 
 
-def _apply_merged(state: MatterState, said: Said) -> MatterState:
+def _apply_merged(state: MatterState, said: EntryData) -> MatterState:
     require(state.phase in LIVE, _("已经办结的事项不能再合并。"))
     require(not state.watched, _("街道在督办这件事。请把另一件并进这一件，或者请街道先结束督办。"))
     due = state.unpaused_due or state.due
@@ -254,7 +254,7 @@ def _apply_merged(state: MatterState, said: Said) -> MatterState:
     )
 
 
-def _apply_unmerged(state: MatterState, said: Said) -> MatterState:
+def _apply_unmerged(state: MatterState, said: EntryData) -> MatterState:
     require(state.phase is Phase.MERGED, _("这件事没有并入别的事。"))
     fact = said.payload
     phase = Phase(fact.get("phase", Phase.OPEN))  # earlier entries began anew
@@ -262,27 +262,27 @@ def _apply_unmerged(state: MatterState, said: Said) -> MatterState:
     return replace(state, phase=phase, merged_into="", stood=None, stood_due=None, due=due, **NO_PAUSE)
 
 
-def _apply_holder_urged(state: MatterState, said: Said) -> MatterState:  # noqa: ARG001
+def _apply_holder_urged(state: MatterState, said: EntryData) -> MatterState:  # noqa: ARG001
     require(state.phase in LIVE, _("这件事不在办理中，不用催办或督办。"))
     require(state.paused_until is None, _("事项已挂起，现在不能催办。可以先恢复计时。"))
     return state
 
 
-def _apply_supervision_started(state: MatterState, said: Said) -> MatterState:  # noqa: ARG001
+def _apply_supervision_started(state: MatterState, said: EntryData) -> MatterState:  # noqa: ARG001
     require(state.phase in LIVE, _("这件事不在办理中，不用催办或督办。"))
     return replace(state, watched=True)
 
 
-def _apply_supervision_ended(state: MatterState, said: Said) -> MatterState:  # noqa: ARG001
+def _apply_supervision_ended(state: MatterState, said: EntryData) -> MatterState:  # noqa: ARG001
     require(state.watched, _("这件事现在没有在督办。"))
     return replace(state, watched=False)
 
 
-def _keep_state_unchanged(state: MatterState, said: Said) -> MatterState:  # noqa: ARG001
+def _keep_state_unchanged(state: MatterState, said: EntryData) -> MatterState:  # noqa: ARG001
     return state
 
 
-_TRANSITIONS: dict[str, Callable[[Any, Said], MatterState]] = {
+_TRANSITIONS: dict[str, Callable[[Any, EntryData], MatterState]] = {
     "opened": _apply_opened,
     "linked": _apply_voice_linked,
     "unlinked": _apply_voice_unlinked,
@@ -329,7 +329,7 @@ _TRANSITIONS: dict[str, Callable[[Any, Said], MatterState]] = {
 }
 
 
-def _apply_within_hotline_limit(state: MatterState | None, said: Said) -> MatterState:
+def _apply_within_hotline_limit(state: MatterState | None, said: EntryData) -> MatterState:
     """Apply an entry to the matter's own clock, then cap the deadline at the hotline's again."""
     own = tickets.restore_own_deadline(state)
     after = _TRANSITIONS[said.verb](own, said)
@@ -339,7 +339,7 @@ def _apply_within_hotline_limit(state: MatterState | None, said: Said) -> Matter
     return tickets.cap_with_hotline_deadline(state, after) if after.limits or own is not state else after
 
 
-def apply_matter_entry(state: MatterState | None, said: Said) -> MatterState | None:
+def apply_matter_entry(state: MatterState | None, said: EntryData) -> MatterState | None:
     """Return a matter's state after one more entry, or raise a refusal if the entry is not allowed.
 
     Entries of the voice that opened the number (`heard`, `consented` …) do not move the matter.
@@ -365,7 +365,7 @@ def apply_matter_entry(state: MatterState | None, said: Said) -> MatterState | N
     return replace(after, rounds=turns, acceptance=acceptance)
 
 
-def fold_matter_entries(entries: Iterable[Said]) -> MatterState | None:
+def fold_matter_entries(entries: Iterable[EntryData]) -> MatterState | None:
     """Return the matter state that a thread's entries add up to, or None if no matter was opened."""
     state: MatterState | None = None
     for said in entries:

@@ -317,5 +317,5 @@ DECK_BUILDERS: dict[str, Callable[[Payload, int], tuple[str, int]]] = {
     "delivered": lambda _fact, _days: ("办完了，等提意见的邻居来评", 5),
     "met": lambda _fact, _days: ("坐下来谈过了", 4),
     "milestone": lambda fact, _days: (f"排进计划，下一步{format_chinese_date(parse_entry_date(fact['due']))}以前", 4),
-    "promised": lambda _fact, _days: ("", 4),  # see `_owed`
+    "promised": lambda _fact, _days: ("", 4),  # see `_describe_next_commitment`
 }

@@ -12,7 +12,7 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.voice.rules import deadlines
 from mulin.apps.voice.rules.state import ANSWERING, LIVE, MatterState, parse_entry_date, parse_entry_datetime
 from mulin.core.records.days import end_of_day
-from mulin.core.records.writing import EntryData as Said
+from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal, require
 
 NO_PAUSE: dict[str, Any] = {"paused_until": None, "paused_at": None, "unpaused_due": None}  # no pause is running
@@ -26,7 +26,7 @@ PAUSE_REASONS = {
 }
 
 
-def apply_clock_paused(state: MatterState, said: Said) -> MatterState:
+def apply_clock_paused(state: MatterState, said: EntryData) -> MatterState:
     """Pause a matter's clock until a date, within its response class's total pause allowance."""
     require(state.phase in ANSWERING and state.due, _("这件事现在没有在走的时限。"))
     require(state.paused_until is None, _("事项已经挂起。"))
@@ -55,7 +55,7 @@ def apply_clock_paused(state: MatterState, said: Said) -> MatterState:
     )
 
 
-def _shift_commitment_dates(state: MatterState, said: Said) -> MatterState:
+def _shift_commitment_dates(state: MatterState, said: EntryData) -> MatterState:
     """Give the commitments the dates set by a pause or resume entry; older entries leave the dates unchanged."""
     days = {name: parse_entry_date(day) for name, day in said.payload.get("days", {}).items()}
     pausing = said.verb == "paused"
@@ -68,7 +68,7 @@ def _shift_commitment_dates(state: MatterState, said: Said) -> MatterState:
     return replace(state, promises=promises)
 
 
-def apply_clock_resumed(state: MatterState, said: Said) -> MatterState:
+def apply_clock_resumed(state: MatterState, said: EntryData) -> MatterState:
     """Resume a matter's paused clock, giving back the unused days of the pause."""
     require(state.paused_until, _("事项没有挂起。"))
     until, due, days = state.paused_until or said.at.date(), state.due, state.paused_days
@@ -87,7 +87,7 @@ def apply_clock_resumed(state: MatterState, said: Said) -> MatterState:
     return replace(moved, paused_until=None, paused_at=None, unpaused_due=None, paused_days=days, due=due)
 
 
-def apply_overdue_escalated(state: MatterState, said: Said) -> MatterState:
+def apply_overdue_escalated(state: MatterState, said: EntryData) -> MatterState:
     """Record that an overdue matter was reported to the next level up."""
     require(state.phase in LIVE and state.due and state.due <= said.at, _("这件事没有晚。"))
     require(said.payload["step"] == state.told + 1, _("晚了要一级一级往上报，不能重复，也不能跳。"))

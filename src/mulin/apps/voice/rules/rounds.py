@@ -11,7 +11,7 @@ from dataclasses import replace
 from enum import StrEnum
 
 from mulin.apps.voice.rules.state import MatterState, RoundResult, RoundState
-from mulin.core.records.writing import EntryData as Said
+from mulin.core.records.writing import EntryData
 
 ANSWER_EVENT_TYPES = frozenset({"promised", "milestone", "delivered", "explained"})
 SATISFIED_THRESHOLD = 4  # of five: 满意, 很满意
@@ -24,7 +24,7 @@ def _start_round(state: MatterState) -> RoundState:
     return RoundState(state.round, state.holder, state.clock_start, state.due)
 
 
-def _end_round(last: RoundState, before: MatterState, said: Said, result: RoundResult) -> RoundState:
+def _end_round(last: RoundState, before: MatterState, said: EntryData, result: RoundResult) -> RoundState:
     judged = before.counted.values()
     return replace(
         last,
@@ -37,13 +37,13 @@ def _end_round(last: RoundState, before: MatterState, said: Said, result: RoundR
     )
 
 
-def _end_round_on_reopening(last: RoundState, before: MatterState, said: Said) -> RoundState:
+def _end_round_on_reopening(last: RoundState, before: MatterState, said: EntryData) -> RoundState:
     if last.ended_at and len(before.counted) <= last.judged:  # and not by a judgement on paper that came in afterwards
         return replace(last, result=RoundResult.AGAIN)
     return replace(_end_round(last, before, said, RoundResult.NOT_SOLVED), ended_at=last.ended_at or said.at)
 
 
-def track_matter_rounds(before: MatterState | None, after: MatterState, said: Said) -> tuple[RoundState, ...]:
+def track_matter_rounds(before: MatterState | None, after: MatterState, said: EntryData) -> tuple[RoundState, ...]:
     """Return a matter's rounds after one more entry."""
     if before is None:
         return (_start_round(after),)

@@ -39,9 +39,12 @@ class SpeakerIdentity:
 def map_repeats_to_first_voice(known: Iterable[SpeakerIdentity]) -> dict[str, str]:
     """Map each later voice of a speaker to that speaker's first voice.
 
-    >>> map_repeats_to_first_voice([SpeakerIdentity("1", "wang"), SpeakerIdentity("2", "li"), SpeakerIdentity("3", "wang")])
+    >>> speakers = [SpeakerIdentity("1", "wang"), SpeakerIdentity("2", "li"), SpeakerIdentity("3", "wang")]
+    >>> map_repeats_to_first_voice(speakers)
     {'3': '1'}
-    >>> map_repeats_to_first_voice([SpeakerIdentity("1", "", "", "wang", ("139",)), SpeakerIdentity("2", "", "", "li", ("139",)), SpeakerIdentity("3"), SpeakerIdentity("4")])
+    >>> wang = SpeakerIdentity("1", "", "", "wang", ("139",))
+    >>> li = SpeakerIdentity("2", "", "", "li", ("139",))
+    >>> map_repeats_to_first_voice([wang, li, SpeakerIdentity("3"), SpeakerIdentity("4")])
     {}
     """
     rows = list(known)

@@ -59,8 +59,10 @@ def format_photo_placeholder(number: str) -> str:
 def is_media_placeholder(text: str) -> bool:
     """Return whether a text is only the placeholder for a recording or a photo.
 
-    >>> is_media_placeholder(format_photo_placeholder("GH-2026-000123-7")), is_media_placeholder("（照片 在群里）灯坏了")
-    (True, False)
+    >>> is_media_placeholder(format_photo_placeholder("GH-2026-000123-7"))
+    True
+    >>> is_media_placeholder("（照片 在群里）灯坏了")
+    False
     """
     return is_recording_placeholder(text) or re.fullmatch(rf"{PHOTO_PREFIX}[A-Za-z0-9-]+）", text) is not None
 

@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.rules.state import MatterState, parse_entry_datetime
 from mulin.core.parsing import normalize_input
-from mulin.core.records.writing import EntryData as Said
+from mulin.core.records.writing import EntryData
 from mulin.core.refusals import require
 
 TICKET_DUE_SET, TICKET_REPLY_SAVED = "ticket_due_set", "ticket_reply_saved"  # entries: of the matter, and of the voice
@@ -54,7 +54,7 @@ def set_hotline_deadline(state: MatterState, voice: str, due: str) -> MatterStat
     return replace(state, limits=others | ({voice: parse_entry_datetime(due)} if due else {}))
 
 
-def apply_ticket_due_set(state: MatterState, said: Said) -> MatterState:
+def apply_ticket_due_set(state: MatterState, said: EntryData) -> MatterState:
     """Set, change or remove the hotline deadline of one of a matter's voices."""
     require(said.payload["voice"] in state.voices, _("这条诉求不在这个事项里。"))
     return set_hotline_deadline(state, said.payload["voice"], said.payload["due"])
