@@ -14,7 +14,7 @@ from django.utils import timezone
 from mulin.apps.nearby.models import Errand
 from mulin.apps.timebank.actions import helping
 from mulin.apps.timebank.models import Help
-from mulin.apps.voice.actions import intake, linking, matters, unit_actions
+from mulin.apps.voice.actions import intake, matter_merging, matters, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.meetings import actions as meetings
@@ -108,7 +108,7 @@ def test_a_follower_is_told_through_a_merge_until_she_stops(world: World) -> Non
     her, address = by_card(world.wang), reverse("voice:thread", args=[second])
     assert Client().post(address, {"do": "follow"}).status_code == 404
     assert [her.post(address, {"do": "follow"}).status_code for _press in range(2)] == [302, 302]
-    linking.merge_matters(number=second, into=first, reason="同一盏", by=world.worker, now=NOON)
+    matter_merging.merge_matters(number=second, into=first, reason="同一盏", by=world.worker, now=NOON)
     unit_actions.make_commitment(number=first, what="换灯泡", due=to_local_date(later(days=2)), by=world.unit, now=NOON)
     assert news(world.wang).count("换灯泡") == 1
     assert "三楼的灯" in read(her, "notifications:mine").partition("告诉过您的")[0]

@@ -13,7 +13,7 @@ import pytest
 from django.core.cache import cache
 from django.test import Client
 
-from mulin.apps.voice.actions import intake, linking, unit_actions
+from mulin.apps.voice.actions import intake, matter_merging, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.apps.voice.queries.matters import compute_week_end
@@ -109,7 +109,7 @@ def test_done_in_time_and_solved_are_counted_apart(world: World, monkeypatch: py
     delivered(world, missed, missed, solved=True)
     for number, due in ((undone, date(2026, 3, 6)), (not_due, date(2026, 3, 20))):
         unit_actions.make_commitment(number=number, what="换灯", due=due, by=world.unit, now=later(hours=3))
-    linking.merge_matters(number=merged, into=not_due, by=world.worker, now=later(days=1), reason="同一盏")
+    matter_merging.merge_matters(number=merged, into=not_due, by=world.worker, now=later(days=1), reason="同一盏")
     office = signed_in("office-1", "office", world.street)
     headline = read_headline(page_of(office))
     assert headline["受理事项"] == ("5", "本月 5")

@@ -12,7 +12,7 @@ import pytest
 from django.core.cache import cache
 from django.test import Client
 
-from mulin.apps.voice.actions import categories, evaluations, intake, linking, unit_actions
+from mulin.apps.voice.actions import categories, evaluations, intake, linking, matter_merging, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Matter
 from mulin.core.gate import Viewer
@@ -52,7 +52,7 @@ def test_what_is_judged_merged_or_moved_later_changes_no_figure(world: World, cl
 
     after = later(days=35)
     evaluations.reopen_closed_matter(voice=solved, text="又坏了", by=Viewer(slips=frozenset({solved})), now=after)
-    linking.merge_matters(number=joined, into=silent, by=world.worker, now=after, reason="同一处")
+    matter_merging.merge_matters(number=joined, into=silent, by=world.worker, now=after, reason="同一处")
     categories.recategorise_matter(number=other, category="noise", reason="是噪声", by=world.worker, now=after)
     linking.link_voice_to_matter(voice=waiting.voice.thread.number, matter=silent, by=world.worker, now=after)
     unit_actions.explain_cannot_be_done(number=silent, text="等大修", ground="维修计划", by=world.unit, now=after)

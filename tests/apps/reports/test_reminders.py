@@ -11,7 +11,7 @@ from django.http import Http404
 
 from mulin.apps.reports.month_summary import build_summary_sentences, describe_office_follow_up
 from mulin.apps.reports.queries.month_report import build_month_report
-from mulin.apps.voice.actions import intake, linking, matters, reminders, unit_actions
+from mulin.apps.voice.actions import intake, matter_merging, matters, reminders, unit_actions
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries.timeline import build_thread_history
 from mulin.apps.voice.rules.month import Month
@@ -64,7 +64,7 @@ def test_a_watch_cannot_be_merged_away_and_ends_with_the_matter(world: World) ->
     reminders.supervise_matter(**said | {"due": date(2026, 3, 27)}, by=world.clerk)
     assert tasks(world.clerk, 1) == [("voice.watched", date(2026, 3, 27))]
     with pytest.raises(Refusal, match="督办"):
-        linking.merge_matters(number=number, into=other, reason="同一处", by=world.worker, now=later(hours=2))
+        matter_merging.merge_matters(number=number, into=other, reason="同一处", by=world.worker, now=later(hours=2))
     delivered(world, number, number, solved=True)
     assert not tasks(world.clerk, 7)
     with pytest.raises(Refusal, match="没有在督办"):

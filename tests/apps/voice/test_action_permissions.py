@@ -19,6 +19,7 @@ from mulin.apps.voice.actions import (
     linking,
     location,
     matter_creation,
+    matter_merging,
     matters,
     paper_forms,
     petitions,
@@ -157,9 +158,9 @@ def test_a_voice(s: Scene) -> None:
         linking.lock_accompanying_voices: OPENER,
         linking.link_own_voice: "speaker or slip",
         linking.unlink_voice_from_matter: OPENER,
-        linking.split_matter: OPENER,
-        linking.merge_matters: OPENER,
-        linking.unmerge_matter: OPENER,
+        matter_merging.split_matter: OPENER,
+        matter_merging.merge_matters: OPENER,
+        matter_merging.unmerge_matter: OPENER,
     }
 )
 def test_opening_and_joining(s: Scene) -> None:
@@ -176,15 +177,15 @@ def test_opening_and_joining(s: Scene) -> None:
     do(linking.link_voice_to_matter, voice=second, matter=number)
     do(linking.unlink_voice_from_matter, voice=second, matter=number, reason="不是一件事")
     do(linking.link_own_voice, voice=second, matter=number, by=s.party("speaker", s.world.li))
-    do(linking.split_matter, number=number, voices=[second], reason="两件事", **WORDING)
-    do(linking.merge_matters, number=second, into=number, reason="还是一件事")
-    do(linking.unmerge_matter, number=second, reason="并错了")
+    do(matter_merging.split_matter, number=number, voices=[second], reason="两件事", **WORDING)
+    do(matter_merging.merge_matters, number=second, into=number, reason="还是一件事")
+    do(matter_merging.unmerge_matter, number=second, reason="并错了")
 
     # Between two communities it takes the verb in both.
     far = record_at(s, s.world.yx)
     matters.open_matter(number=far, by=s.clerk, now=s.now, **WORDING)
     both = {"reason": "一件事", "allowed": "matter.open and matter.open elsewhere", "by": s.clerk}
-    do(linking.merge_matters, number=far, into=number, **both)
+    do(matter_merging.merge_matters, number=far, into=number, **both)
     do(linking.link_voice_to_matter, voice=record_at(s, s.world.yx), matter=number, **both)
 
 

@@ -9,7 +9,7 @@ from uuid import UUID
 import pytest
 from django.test import Client
 
-from mulin.apps.voice.actions import deadlines, intake, linking, matters, unit_actions
+from mulin.apps.voice.actions import deadlines, intake, linking, matter_merging, matters, unit_actions
 from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.apps.voice.desk.matter_columns import build_matter_columns
 from mulin.apps.voice.models import Commitment, Matter
@@ -327,7 +327,7 @@ def test_a_worker_who_is_of_the_unit_does_not_stop_its_clock(world: World, two: 
 
 def test_a_merge_neither_hides_a_missed_day_nor_puts_one_off(world: World, two: str) -> None:
     def merge(away: str, home: str) -> Matter:
-        return linking.merge_matters(number=away, into=home, by=world.worker, now=later(days=5), reason="同一件")
+        return matter_merging.merge_matters(number=away, into=home, by=world.worker, now=later(days=5), reason="同一件")
 
     fresh, promised = opened_at(world, later(days=4)), opened_at(world, later(days=4))
     promise(world, promised, "换长凳", 20, later(days=4))

@@ -8,7 +8,7 @@ import pytest
 from django.http import Http404
 from django.test import Client
 
-from mulin.apps.voice.actions import evaluations, intake, linking, unit_actions
+from mulin.apps.voice.actions import evaluations, intake, linking, matter_merging, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.actions.unit_actions import Photo
@@ -39,7 +39,7 @@ def split(world: World, number: str, moving: list[str], **more: object) -> Matte
         "now": later(days=2),
         **more,
     }
-    return linking.split_matter(number=number, **given)
+    return matter_merging.split_matter(number=number, **given)
 
 
 def three(world: World) -> tuple[str, str, str]:
@@ -78,10 +78,10 @@ def test_some_voices_become_a_matter_of_their_own_and_both_have_their_own_clock(
     assert list(Entry.objects.filter(thread=new.thread).order_by("seq").values_list("verb", flat=True))[-1] == "opened"
     assert [facts(number) for number in (first, second, third)] == before
     assert clean()
-    linking.merge_matters(number=second, into=first, by=world.worker, now=later(days=3), reason="还是一件")
+    matter_merging.merge_matters(number=second, into=first, by=world.worker, now=later(days=3), reason="还是一件")
     again = Matter.objects.get(thread__number=first)
     assert (again.voice_count, again.clock_start) == (3, NOON)
-    linking.unmerge_matter(number=second, by=world.worker, now=later(days=4), reason="就是两件")
+    matter_merging.unmerge_matter(number=second, by=world.worker, now=later(days=4), reason="就是两件")
     assert Matter.objects.get(thread__number=second).voice_count == 2
     assert [facts(number) for number in (first, second, third)] == before
     assert clean()
@@ -123,13 +123,13 @@ def test_a_merged_matter_is_unmerged_after_the_other_was_delivered(world: World)
     opened(world, a, now=later(hours=2))
     opened(world, b, now=later(hours=2))
     before = [facts(a), facts(b)]
-    linking.merge_matters(number=a, into=b, by=world.worker, now=later(hours=3), reason="同一盏灯")
+    matter_merging.merge_matters(number=a, into=b, by=world.worker, now=later(hours=3), reason="同一盏灯")
     assert Matter.objects.get(thread__number=b).clock_start == NOON
     worker, there = signed_in("gh-worker", "worker", world.gh), f'href="/desk/matter/{b}/"'
     assert there in worker.get(f"/desk/matter/{a}/").content.decode()
     matter = delivered(world, b, start=4)
     assert matter.phase == Phase.DONE
-    back = linking.unmerge_matter(number=a, by=world.worker, now=later(days=1), reason="是两盏灯")
+    back = matter_merging.unmerge_matter(number=a, by=world.worker, now=later(days=1), reason="是两盏灯")
     home = Matter.objects.get(thread__number=b)
     assert (back.phase, back.voice_count, back.clock_start) == (Phase.ASKED, 1, NOON)
     assert there not in worker.get(f"/desk/matter/{a}/").content.decode()
@@ -153,9 +153,9 @@ def test_a_merge_never_puts_an_answer_off(world: World) -> None:
     opened(world, cable, klass="danger")
     due = Matter.objects.get(thread__number=cable).due_at
     with pytest.raises(Refusal, match=f"请反过来：把 {lamp} 并进这一件"):
-        linking.merge_matters(number=cable, into=lamp, by=world.worker, now=later(hours=1), reason="同一根线")
+        matter_merging.merge_matters(number=cable, into=lamp, by=world.worker, now=later(hours=1), reason="同一根线")
     assert Matter.objects.get(thread__number=cable).due_at == due
-    linking.merge_matters(number=lamp, into=cable, by=world.worker, now=later(hours=1), reason="同一根线")
+    matter_merging.merge_matters(number=lamp, into=cable, by=world.worker, now=later(hours=1), reason="同一根线")
     assert Matter.objects.get(thread__number=cable).due_at == due
     assert clean()
 
@@ -170,7 +170,7 @@ def wrongly_merged(world: World) -> tuple[list[Receipt], str, str]:
         linking.link_voice_to_matter(
             voice=slip.voice.thread.number, matter=b, by=world.worker, now=later(hours=1), reason=""
         )
-    linking.merge_matters(number=a, into=b, by=world.worker, now=later(hours=2), reason="同一盏灯")
+    matter_merging.merge_matters(number=a, into=b, by=world.worker, now=later(hours=2), reason="同一盏灯")
     delivered(world, b, start=3)
     return slips, a, b
 
@@ -189,16 +189,16 @@ def test_who_judged_the_wrong_lamp_goes_back_to_her_own_and_the_others_decide(wo
         say(slip, later(days=1), solved=True)
     with pytest.raises(Refusal, match="请取消合并"):
         split(world, b, [slips[2].voice.thread.number])
-    back = linking.unmerge_matter(number=a, by=world.worker, now=later(days=2), reason="是两盏灯")
+    back = matter_merging.unmerge_matter(number=a, by=world.worker, now=later(days=2), reason="是两盏灯")
     home = Matter.objects.get(thread__number=b)
     assert (back.phase, back.voice_count, back.judged_count) == (Phase.ASKED, 1, 0)
     assert (home.phase, home.voice_count, home.judged_yes, home.judged_count) == (Phase.DONE, 3, 2, 2)
     assert Evaluation.objects.count() == 3, "what was said stays"
-    linking.merge_matters(number=a, into=b, by=world.worker, now=later(days=2), reason="还是一盏")
+    matter_merging.merge_matters(number=a, into=b, by=world.worker, now=later(days=2), reason="还是一盏")
     assert Matter.objects.get(thread__number=b).judged_count == 3, "undone, it counts as before"
     with pytest.raises(Refusal, match="已经评过了"):
         say(slips[0], later(days=2), solved=True)
-    linking.unmerge_matter(number=a, by=world.worker, now=later(days=2), reason="是两盏灯")
+    matter_merging.unmerge_matter(number=a, by=world.worker, now=later(days=2), reason="是两盏灯")
     say(slips[3], later(days=3), solved=False)
     home.refresh_from_db()
     assert (home.outcome, home.judged_yes, home.judged_count) == ("solved", 2, 3)
@@ -222,7 +222,7 @@ def test_what_was_closed_is_counted_again_without_those_who_left(
             say(slip, later(days=1), solved=solved)
     evaluations.close_evaluation_windows(now=later(days=20))
     assert Matter.objects.get(thread__number=b).outcome == "solved"
-    linking.unmerge_matter(number=a, by=world.worker, now=later(days=21), reason="是两盏灯")
+    matter_merging.unmerge_matter(number=a, by=world.worker, now=later(days=21), reason="是两盏灯")
     home = Matter.objects.get(thread__number=b)
     assert (home.phase, home.outcome, home.judged_count) == after
     assert Client().get(f"/t/{b}/").status_code == 200
@@ -237,8 +237,8 @@ def test_what_was_promised_before_the_merge_is_promised_again_after_it_is_undone
     day = to_local_date(later(days=3))
     unit_actions.make_commitment(number=a, what="换灯", due=day, by=world.unit, now=later(hours=1))
     before = Matter.objects.get(thread__number=a)
-    linking.merge_matters(number=a, into=b, by=world.worker, now=later(hours=2), reason="同一盏")
-    back = linking.unmerge_matter(number=a, by=world.worker, now=later(hours=3), reason="不是")
+    matter_merging.merge_matters(number=a, into=b, by=world.worker, now=later(hours=2), reason="同一盏")
+    back = matter_merging.unmerge_matter(number=a, by=world.worker, now=later(hours=3), reason="不是")
     assert (back.phase, back.due_at) == (Phase.PROMISED, before.due_at)
     promise = Commitment.objects.get()
     unit_actions.deliver_commitment(
@@ -253,13 +253,13 @@ def test_a_voice_taken_out_meanwhile_stays_out_and_a_chain_of_merges_opens_from_
     for number in (a, b, c):
         opened(world, number)
     linking.link_voice_to_matter(voice=extra, matter=a, by=world.worker, now=later(hours=2), reason="")
-    linking.merge_matters(number=a, into=b, by=world.worker, now=later(hours=3), reason="同一件")
+    matter_merging.merge_matters(number=a, into=b, by=world.worker, now=later(hours=3), reason="同一件")
     linking.unlink_voice_from_matter(voice=extra, matter=b, by=world.worker, now=later(hours=4), reason="不是")
-    linking.merge_matters(number=b, into=c, by=world.worker, now=later(hours=5), reason="同一件")
+    matter_merging.merge_matters(number=b, into=c, by=world.worker, now=later(hours=5), reason="同一件")
     with pytest.raises(Refusal, match=f"请先把 {b} 分开"):
-        linking.unmerge_matter(number=a, by=world.worker, now=later(hours=6), reason="不是")
-    linking.unmerge_matter(number=b, by=world.worker, now=later(hours=6), reason="不是")
-    linking.unmerge_matter(number=a, by=world.worker, now=later(hours=7), reason="不是")
+        matter_merging.unmerge_matter(number=a, by=world.worker, now=later(hours=6), reason="不是")
+    matter_merging.unmerge_matter(number=b, by=world.worker, now=later(hours=6), reason="不是")
+    matter_merging.unmerge_matter(number=a, by=world.worker, now=later(hours=7), reason="不是")
     assert [Matter.objects.get(thread__number=n).voice_count for n in (a, b, c)] == [1, 1, 1]
     assert Voice.objects.get(thread__number=extra).state == "waiting"
     assert clean()

@@ -7,7 +7,7 @@ from datetime import date, timedelta
 import pytest
 from django.http import Http404
 
-from mulin.apps.voice.actions import evaluations, intake, linking, matters, receipts, unit_actions
+from mulin.apps.voice.actions import evaluations, intake, linking, matter_merging, matters, receipts, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.apps.voice.models import Commitment, Matter, Voice
@@ -239,12 +239,12 @@ def test_merging_keeps_every_slip_and_can_be_undone(world: World) -> None:
     a, b = old.voice.thread.number, young.voice.thread.number
     opened(world, a)
     opened(world, b, now=later(days=2, hours=1))
-    matter = linking.merge_matters(number=a, into=b, by=world.worker, now=later(days=3), reason="同一盏灯")
+    matter = matter_merging.merge_matters(number=a, into=b, by=world.worker, now=later(days=3), reason="同一盏灯")
     assert matter.thread.number == b
     assert matter.clock_start == NOON  # the oldest voice governs
     assert matter.voice_count == 2
     assert clean()
-    back = linking.unmerge_matter(number=a, by=world.worker, now=later(days=4), reason="其实是两盏")
+    back = matter_merging.unmerge_matter(number=a, by=world.worker, now=later(days=4), reason="其实是两盏")
     assert (back.phase, back.voice_count) == ("asked", 1), "it stands where it stood"
     assert Matter.objects.get(thread__number=b).voice_count == 1
     assert clean()
@@ -254,10 +254,10 @@ def test_a_voice_whose_matter_was_merged_leaves_only_with_the_whole_matter(world
     first, second = heard(world).voice.thread.number, heard(world).voice.thread.number
     opened(world, first)
     opened(world, second)
-    linking.merge_matters(number=second, into=first, by=world.worker, now=later(hours=2), reason="同一盏灯")
+    matter_merging.merge_matters(number=second, into=first, by=world.worker, now=later(hours=2), reason="同一盏灯")
     with pytest.raises(Refusal, match="取消合并"):
         linking.unlink_voice_from_matter(voice=second, matter=first, by=world.worker, now=later(hours=3), reason="不是")
-    linking.unmerge_matter(number=second, by=world.worker, now=later(hours=3), reason="两盏灯")
+    matter_merging.unmerge_matter(number=second, by=world.worker, now=later(hours=3), reason="两盏灯")
     assert Matter.objects.get(thread__number=second).voice_count == 1
 
 

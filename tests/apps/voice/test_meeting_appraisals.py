@@ -8,7 +8,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from mulin.apps.voice.actions import intake, linking, unit_actions
+from mulin.apps.voice.actions import intake, linking, matter_merging, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Commitment, Evaluation, Matter
 from mulin.core.events import CommitmentAppraised, publish_event
@@ -88,7 +88,7 @@ def test_who_spoke_twice_and_appraises_twice_has_one_say(world: World, number: s
 
 def test_a_merged_matter_is_judged_where_it_goes_on(world: World, number: str) -> None:
     home = a_matter(world, "三楼没有灯", Speaker(person=world.li))
-    linking.merge_matters(number=number, into=home, by=world.worker, now=later(hours=2), reason="同一盏")
+    matter_merging.merge_matters(number=number, into=home, by=world.worker, now=later(hours=2), reason="同一盏")
     done(world, home)
     appraise(world, number)
     assert Evaluation.objects.get().matter.thread.number == home

@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 from django.test import Client
 
-from mulin.apps.voice.actions import intake, linking
+from mulin.apps.voice.actions import intake, matter_merging
 from mulin.apps.voice.models import Commitment, Matter
 from mulin.core.events import MeetingDecided, ResolutionInForce, publish_event
 from mulin.core.records import checks
@@ -41,7 +41,7 @@ def test_the_decision_and_its_promise_stand_on_the_matter(world: World) -> None:
 
 def test_of_a_merged_matter_they_stand_where_it_goes_on(world: World) -> None:
     away, home = (a_matter(world, words, intake.ANONYMOUS) for words in ("水管漏", "东门漏水"))
-    linking.merge_matters(number=away, into=home, by=world.worker, now=later(days=2), reason="同一根")
+    matter_merging.merge_matters(number=away, into=home, by=world.worker, now=later(days=2), reason="同一根")
     decided(world, away)
     assert Commitment.objects.get().matter.thread.number == home
     assert "先修东门那一段" in Client().get(f"/t/{home}/").content.decode()
@@ -52,7 +52,7 @@ def test_what_a_meeting_resolved_is_not_merged_away(world: World) -> None:
     away, home = (a_matter(world, words, intake.ANONYMOUS) for words in ("水管漏", "东门漏水"))
     decided(world, away)
     with pytest.raises(Refusal, match="会上定下"):
-        linking.merge_matters(number=away, into=home, by=world.worker, now=later(days=9), reason="同一根")
+        matter_merging.merge_matters(number=away, into=home, by=world.worker, now=later(days=9), reason="同一根")
 
 
 def test_a_duty_that_names_her_door_comes_into_force_without_it(world: World) -> None:

@@ -23,6 +23,7 @@ from mulin.apps.voice.actions import (
     evaluations,
     intake,
     linking,
+    matter_merging,
     matters,
     speaker_corrections,
     speakers,
@@ -171,12 +172,14 @@ class Street:
             linking.unlink_voice_from_matter(voice=voice, matter=matter, by=self.who(), now=self.now, reason="不是")
 
     def do_merge(self) -> None:
-        linking.merge_matters(number=self.number(), into=self.number(), by=self.who(), now=self.now, reason="同一件")
+        matter_merging.merge_matters(
+            number=self.number(), into=self.number(), by=self.who(), now=self.now, reason="同一件"
+        )
 
     def do_unmerge(self) -> None:
         merged = self.one(Matter.objects.filter(phase="merged"))
         number = merged.thread.number if merged else self.number()
-        linking.unmerge_matter(number=number, by=self.world.worker, now=self.now, reason="两件")
+        matter_merging.unmerge_matter(number=number, by=self.world.worker, now=self.now, reason="两件")
 
     def do_ask(self) -> None:
         unit = self.dice.choice(list(Group.objects.all()))

@@ -11,7 +11,7 @@ from django.test import Client
 from hypothesis import given
 from hypothesis import strategies as st
 
-from mulin.apps.voice.actions import deadlines, evaluations, intake, linking, matters, unit_actions
+from mulin.apps.voice.actions import deadlines, evaluations, intake, linking, matter_merging, matters, unit_actions
 from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.apps.voice.models import Commitment, Matter, RateRule, Round
 from mulin.apps.voice.queries import rates
@@ -175,9 +175,9 @@ def test_an_explanation_that_is_taken_is_judged_and_not_solved(street: Street, w
 def test_what_was_merged_counts_once(street: Street, world: World) -> None:
     number, _one = street.opened()
     other, _two = street.opened()
-    linking.merge_matters(number=other, into=number, by=world.worker, now=later(hours=1), reason="同一件")
+    matter_merging.merge_matters(number=other, into=number, by=world.worker, now=later(hours=1), reason="同一件")
     assert three(later(days=30))[0] == (0, 1, 1)
-    linking.unmerge_matter(number=other, by=world.worker, now=later(hours=2), reason="两件")
+    matter_merging.unmerge_matter(number=other, by=world.worker, now=later(hours=2), reason="两件")
     assert three(later(days=30))[0] == (0, 2, 2)
     assert not list(checks.run_integrity_checks())
 

@@ -9,7 +9,7 @@ from types import SimpleNamespace
 import pytest
 from django.test import Client
 
-from mulin.apps.voice.actions import intake, linking
+from mulin.apps.voice.actions import intake, matter_merging
 from mulin.apps.voice.queries import similarity_index
 from mulin.apps.voice.queries.similar import SimilarItem, find_similar_items
 from mulin.core.gate import Viewer
@@ -74,9 +74,9 @@ def test_what_is_over_drops_out_and_what_is_undone_comes_back(world: World) -> N
     opened(world, two, title="二楼楼道灯不亮")
     intake.withdraw_voice(number=three, by=world.worker, now=later(hours=2), forget=True)
     assert set(numbers(found(world))) == {one, two}
-    linking.merge_matters(number=two, into=one, by=world.worker, now=later(hours=3), reason="同一件")
+    matter_merging.merge_matters(number=two, into=one, by=world.worker, now=later(hours=3), reason="同一件")
     assert numbers(found(world)) == [one]
-    linking.unmerge_matter(number=two, by=world.worker, now=later(hours=4), reason="不是一件")
+    matter_merging.unmerge_matter(number=two, by=world.worker, now=later(hours=4), reason="不是一件")
     assert set(numbers(found(world))) == {one, two}
 
 

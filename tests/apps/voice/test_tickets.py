@@ -16,6 +16,7 @@ from mulin.apps.voice.actions import (
     evaluations,
     intake,
     linking,
+    matter_merging,
     matters,
     speaker_corrections,
     tickets,
@@ -136,14 +137,14 @@ def test_the_deadline_goes_where_the_ticket_goes(world: World) -> None:
     linking.unlink_voice_from_matter(voice=away, matter=home, **how)
     assert (get_due(home), Voice.objects.get(ticket="DH01").due_at) == (own, march(3))
     linking.link_voice_to_matter(voice=away, matter=home, **how)
-    linking.split_matter(number=home, voices=[away], **WORDING, **how)
+    matter_merging.split_matter(number=home, voices=[away], **WORDING, **how)
     assert (get_due(home), get_due(away)) == (own, march(3))
-    linking.merge_matters(number=away, into=home, **how)
+    matter_merging.merge_matters(number=away, into=home, **how)
     set_due(world, away, march(3, 9))
     assert get_due(home) == march(3, 9)
-    linking.unmerge_matter(number=away, **how)
+    matter_merging.unmerge_matter(number=away, **how)
     assert (get_due(home), get_due(away)) == (own, march(3, 9))
-    linking.merge_matters(number=away, into=home, **how)
+    matter_merging.merge_matters(number=away, into=home, **how)
     intake.withdraw_voice(number=away, by=world.worker, now=NOON)
     assert get_due(home) == own
 

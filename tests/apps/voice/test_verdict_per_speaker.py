@@ -10,7 +10,7 @@ from django.http import Http404
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.voice.actions import evaluations, intake, linking, receipts, speakers, unit_actions
+from mulin.apps.voice.actions import evaluations, intake, linking, matter_merging, receipts, speakers, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.actions.unit_actions import Photo
@@ -265,15 +265,15 @@ def test_followers_and_speakers_stay_what_they_are_when_matters_merge_and_split(
     follows = joined_by_phone(world, first).voice.thread.number
     other = heard(world, "另一盏灯", speaker=Speaker(person=world.wang)).voice.thread.number
     opened(world, other)
-    linking.merge_matters(number=first, into=other, by=world.worker, now=later(hours=3), reason="同一盏")
+    matter_merging.merge_matters(number=first, into=other, by=world.worker, now=later(hours=3), reason="同一盏")
     home = Matter.objects.get(thread__number=other)
     assert (home.speaker_count, home.follower_count, home.voice_count) == (1, 1, 4)
     speakers.promote_follower_to_evaluator(number=follows, by=world.worker, now=later(hours=4))
-    linking.unmerge_matter(number=first, by=world.worker, now=later(hours=5), reason="两盏")
+    matter_merging.unmerge_matter(number=first, by=world.worker, now=later(hours=5), reason="两盏")
     back = Matter.objects.get(thread__number=first)
     assert (back.speaker_count, back.follower_count) == (2, 0)
     late = joined_by_phone(world, first).voice.thread.number
-    new = linking.split_matter(
+    new = matter_merging.split_matter(
         number=first, voices=[again, late], title="门", description="门坏了", category="property", klass="ordinary",
         reason="说的是门", by=world.worker, now=later(hours=6),
     )  # fmt: skip

@@ -13,7 +13,7 @@ from django.db import connection
 from django.test import Client
 from django.test.utils import CaptureQueriesContext
 
-from mulin.apps.voice.actions import linking
+from mulin.apps.voice.actions import matter_merging
 from mulin.core.records.models import Entry
 from mulin.portal.api import endpoints
 from mulin.portal.api.endpoints import list_endpoints
@@ -97,7 +97,7 @@ def test_one_matter_with_its_timeline(world: World) -> None:
 
 def test_a_merged_matter_says_where_it_went(world: World) -> None:
     first, second, _tree = make(world)
-    linking.merge_matters(number=second, into=first, by=world.worker, now=NOON, reason="同一件")
+    matter_merging.merge_matters(number=second, into=first, by=world.worker, now=NOON, reason="同一件")
     assert got(f"matters/{second}")["merged_into"] == first
     assert second not in [one["number"] for one in got("matters")["items"]]
 

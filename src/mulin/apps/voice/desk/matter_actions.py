@@ -13,7 +13,7 @@ from django.contrib import messages
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import categories, deadlines, linking, matters, reminders, unit_actions
+from mulin.apps.voice.actions import categories, deadlines, linking, matter_merging, matters, reminders, unit_actions
 from mulin.apps.voice.actions.photos import read_uploaded_photos
 from mulin.apps.voice.desk import matter_forms, relayed_answers
 from mulin.apps.voice.desk.relayed_answers import read_relayed_answer
@@ -337,7 +337,7 @@ class MatterActions:
         merged, by, now = matter.phase == Phase.MERGED, self.viewer, self.call["now"]
 
         def merge(form: Any) -> None:
-            linking.merge_matters(
+            matter_merging.merge_matters(
                 **self.call, into=parse_register_number(form.cleaned_data["number"]), reason=form.cleaned_data["reason"]
             )
 
@@ -372,14 +372,14 @@ class MatterActions:
             ),
             "unmerge": tidy(
                 _("取消合并"),
-                self._bind_all_fields(linking.unmerge_matter),
+                self._bind_all_fields(matter_merging.unmerge_matter),
                 matter_handling.PublicReasonForm,
                 offered=merged,
                 icon="split",
             ),
             "split": tidy(
                 _("拆分"),
-                self._bind_all_fields(linking.split_matter),
+                self._bind_all_fields(matter_merging.split_matter),
                 partial(matter_forms.build_split_form, matter),
                 offered=matter.voice_count > 1 and not merged,
                 note=_("勾选的诉求另立一个事项，有自己的编号。"),

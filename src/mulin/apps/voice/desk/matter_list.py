@@ -14,7 +14,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
-from mulin.apps.voice.actions import linking, matters, reminders, unit_actions
+from mulin.apps.voice.actions import matter_merging, matters, reminders, unit_actions
 from mulin.apps.voice.desk.bulk import build_bulk_action, read_ticked_numbers, render_ticked_rows_pdf
 from mulin.apps.voice.desk.legacy_urls import translate_legacy_query
 from mulin.apps.voice.desk.list_filters import build_matter_filters, list_staff_matters
@@ -85,7 +85,7 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
 
     def merge_one(number: str, data: dict[str, Any], now: datetime) -> None:
         if number != data["into"]:
-            linking.merge_matters(number=number, into=data["into"], reason=data["reason"], by=by, now=now)
+            matter_merging.merge_matters(number=number, into=data["into"], reason=data["reason"], by=by, now=now)
 
     def merge(rows: Sequence[Matter]) -> Action:
         note = _("其余事项都并入保留的那一件，以后还能取消合并。")

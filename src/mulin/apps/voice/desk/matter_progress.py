@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
 from mulin.apps.voice.models import Matter
-from mulin.apps.voice.queries.matters import PublicStep
+from mulin.apps.voice.queries.public_steps import PublicStep
 from mulin.apps.voice.queries.status_labels import get_staff_status
 from mulin.apps.voice.queries.timeline import HistoryLine
 from mulin.apps.voice.rules.matter import JUDGING, Outcome, Phase

@@ -11,13 +11,13 @@ from typing import Any, NamedTuple, cast
 
 from django.core.paginator import Page
 from django.db.models import Count, F, Q, QuerySet
-from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy, pgettext, pgettext_lazy
+from django.utils.translation import gettext_lazy, pgettext_lazy
 
 from mulin.apps.voice import search
 from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.apps.voice.queries import categories, reminders, response_classes, status_labels
 from mulin.apps.voice.queries.cached_counts import count_closed_by_outcome
+from mulin.apps.voice.queries.public_steps import PublicStep, build_public_steps
 from mulin.apps.voice.queries.speaker_input import MAX_VOICES_SHOWN
 from mulin.apps.voice.queries.timeline import HistoryLine, build_thread_history
 from mulin.apps.voice.rules import deadlines
@@ -27,7 +27,7 @@ from mulin.apps.voice.rules.rounds import RECURRENCE_DAYS
 from mulin.core import gate
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.groups.models import Group
-from mulin.core.i18n.language import choose_localized_name, format_deadline, format_short_date
+from mulin.core.i18n.language import choose_localized_name
 from mulin.core.places.queries import get_community_title
 from mulin.core.records import search as search_index
 from mulin.core.records.days import end_of_day, start_of_day, to_local_date
@@ -209,75 +209,6 @@ def find_matter_by_number(number: str) -> Matter | None:
     return next(
         iter(gate.filter_visible(_get_matter_page_queryset().filter(thread__number=number), ANONYMOUS, "read")), None
     )
-
-
-class PublicStep(NamedTuple):
-    """One of the four progress steps on a matter's public page."""
-
-    name: str
-    note: str
-    state: str  # done, now, todo
-
-
-def format_matter_deadline(end: datetime | None) -> str:
-    return format_deadline(end)
-
-
-def _build_assignment_step(matter: Matter, phase: Phase) -> PublicStep:
-    name, holder = _("有人接"), {"holder": matter.holder.title}
-    waiting = {
-        Phase.OPEN: _("%(holder)s在安排") % holder,
-        Phase.ASKED: _("等%(holder)s答应") % holder,
-        Phase.RETURNED: _("%(holder)s在找该谁办") % holder,
-        Phase.MEETING: _("等开会议一议"),
-    }
-    return (
-        PublicStep(name, waiting[phase], "now") if phase in waiting else PublicStep(name, matter.holder.title, "done")
-    )
-
-
-def _build_work_step(matter: Matter, phase: Phase) -> PublicStep:
-    if phase is Phase.PLANNED:
-        return PublicStep(_("在计划里"), _("下一步 %(day)s 前") % {"day": format_matter_deadline(matter.due_at)}, "now")
-    if phase is Phase.EXPLAINED or matter.outcome == Outcome.EXPLAINED:
-        return PublicStep(_("办不了"), _("已说明原因"), "done")
-    note = _("最迟 %(day)s") % {"day": format_matter_deadline(matter.due_at)} if matter.due_at else ""
-    if matter.proposal:
-        note += _("；有一项想改到 %(day)s，社区还没同意") % {"day": format_short_date(matter.proposal)}
-    if phase in {Phase.DONE, Phase.CLOSED}:
-        return PublicStep(_("办完了"), "", "done")
-    if phase in {Phase.ACCEPTED, Phase.PROMISED}:
-        return PublicStep(_("正在办"), note, "now")
-    return PublicStep(_("办"), note, "todo")
-
-
-def _build_evaluation_step(matter: Matter, phase: Phase) -> PublicStep:
-    closing = {
-        Outcome.SOLVED: _("反映人说解决了"),
-        Outcome.EXPLAINED: _("了结，没有解决"),
-        Outcome.UNJUDGED: _("没有人来评"),
-    }
-    if matter.outcome:
-        return PublicStep(_("评一评"), closing[Outcome(matter.outcome)], "done")
-    if phase in JUDGING:
-        return PublicStep(
-            pgettext("state", "请您评一评"),
-            _("到 %(day)s 为止") % {"day": format_matter_deadline(matter.window_ends)},
-            "now",
-        )
-    return PublicStep(_("评一评"), _("办完以后"), "todo")
-
-
-def build_public_steps(matter: Matter, lines: Sequence[HistoryLine] = ()) -> list[PublicStep]:
-    """Build a matter's four public progress steps; its history `lines` give the date when it was first heard."""
-    heard = next((line.heard_at for line in lines if line.heard_at), matter.opened_at)
-    phase = Phase(matter.phase)
-    return [
-        PublicStep(_("听到了"), format_short_date(to_local_date(heard)), "done"),
-        _build_assignment_step(matter, phase),
-        _build_work_step(matter, phase),
-        _build_evaluation_step(matter, phase),
-    ]
 
 
 @dataclass(frozen=True)

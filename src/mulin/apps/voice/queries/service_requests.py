@@ -18,9 +18,9 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.models import Matter, Posted, Voice, VoiceLink
 from mulin.apps.voice.queries import categories
-from mulin.apps.voice.queries.matters import build_public_steps
 from mulin.apps.voice.queries.pagination import slice_by_primary_keys
 from mulin.apps.voice.queries.public_data import format_local_timestamp
+from mulin.apps.voice.queries.public_steps import build_public_steps
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.apps.voice.rules.open311_services import (
     LOCAL_SERVICE_GROUP,
