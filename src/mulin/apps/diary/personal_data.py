@@ -62,7 +62,7 @@ def _erase_diary_mentions(person: Person, by: Viewer, now: datetime) -> ErasureR
 
 def redact_person_from_entry(row: DiaryEntry, person: Person) -> None:
     """Remove a person from a diary entry: the tag, household, name, address, photos and recording."""
-    row.photos.all().delete()  # nobody can tell whether they show her
+    row.photos.all().delete()  # nobody can tell whether the photos show the person
     DiaryRecording.objects.filter(entry=row).delete()
     row.people.remove(person)
     row.household = None

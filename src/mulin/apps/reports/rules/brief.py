@@ -45,7 +45,7 @@ def serialize_brief_content(
     """Return a published brief's content as canonical JSON for hashing; `counted` is already canonical.
 
     >>> typed = {"title": "灯", "asked": "局", "ask": "换"}
-    >>> serialize_brief_content(number="BG-1", **typed, place="BG/", head="0", counted="{}")[:40]
+    >>> serialize_brief_content(number="BG-1", **typed, place="BG/", head="0", counted="{}")[:42]
     '{"ask":"换","asked":"局","counted":"{}","hea'
     """
     return canon.to_canonical_json(

@@ -35,8 +35,10 @@ class DoorNumber(NamedTuple):
     def matches_path(self, path: str) -> bool:
         """Return whether this is the door at a place path, whose last parts are its building and its code.
 
-        >>> DoorNumber("3", "", "201").is_at("BG/GH/3/1-201/"), DoorNumber("3", "2", "201").is_at("BG/GH/3/1-201/")
-        (True, False)
+        >>> DoorNumber("3", "", "201").matches_path("BG/GH/3/1-201/")
+        True
+        >>> DoorNumber("3", "2", "201").matches_path("BG/GH/3/1-201/")
+        False
         """
         *_above, house, code = path.strip("/").split("/")
         unit, _dash, number = code.rpartition("-")
@@ -47,7 +49,7 @@ def find_door_numbers(text: str) -> Iterator[DoorNumber]:
     """Yield the door numbers that a text mentions.
 
     >>> list(find_door_numbers("3幢201的水管、5-2-302、2026-12-22 修好，两三天"))
-    [Door(house='3', unit='', number='201'), Door(house='5', unit='2', number='302')]
+    [DoorNumber(house='3', unit='', number='201'), DoorNumber(house='5', unit='2', number='302')]
     >>> [*find_door_numbers("三幢二〇一漏水")] == [*find_door_numbers("3幢201")]
     True
     """

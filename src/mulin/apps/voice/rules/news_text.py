@@ -35,7 +35,7 @@ def compute_commitment_status(due: date, done: date | None, today: date) -> Comm
     """Return a commitment's status from its due date, its delivery date and today.
 
     >>> compute_commitment_status(date(2026, 3, 4), date(2026, 3, 6), date(2026, 4, 1))
-    Kept(text='晚了两天办完', tone='late')
+    CommitmentStatus(text='晚了两天办完', tone='late')
     >>> compute_commitment_status(date(2026, 3, 4), date(2026, 3, 3), date(2026, 4, 1)).text
     '3月3日办完'
     """
