@@ -88,7 +88,7 @@ def test_every_figure_is_as_many_rows_as_its_link_shows(world: World) -> None:
         assert list_brief_figure_rows(one, name).count() == found.figures[name], name
         shown = Client().get(reverse("reports:brief_rows", args=[one.thread.number, name])).content.decode()
         assert shown.count('<th scope="row">') == found.figures[name], name
-    for which, rate in found.three.named():
+    for which, rate in found.three.list_rates_with_kinds():
         counts = {"good": rate.good, "all": rate.n, "silent": rate.silent, "rest": rate.n - rate.good}
         assert {part: list_brief_rate_rounds(one, which, part, now=later(days=9)).count() for part in PARTS} == counts
 

@@ -86,7 +86,7 @@ def test_a_month_that_is_over_stays_when_a_voice_goes_to_another_community(world
 def test_every_figure_is_as_many_rows_as_its_link_leads_to(world: World, office: Client) -> None:
     found = build_month_report(MARCH, [world.gh, world.yx], world.clerk, now=later(days=20))
     checked = 0
-    for _section, line in found.lines():
+    for _section, line in found.iter_lines():
         rows = counting.list_counted_rows(line.what, Month(MARCH.number, line.place), line.key, now=later(days=20))
         assert rows.count() == line.n, line
         checked += line.n > 0

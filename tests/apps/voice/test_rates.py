@@ -200,7 +200,7 @@ def test_every_figure_is_exactly_its_rows(street: Street, world: World) -> None:
     narrows += [RateScope((202603,), category="noise"), RateScope((202603, 202602))]
     for narrow in narrows:
         whole = rates.compute_rates(narrow, now=end, least=1)
-        for which, rate in whole.named():
+        for which, rate in whole.list_rates_with_kinds():
             counted = {part: rates.list_rounds_behind_rate(which, part, narrow, now=end).count() for part in PARTS}
             assert (rate.good, rate.n, rate.silent) == (counted["good"], counted["all"], counted["silent"])
             assert counted["good"] + counted["rest"] == counted["all"]

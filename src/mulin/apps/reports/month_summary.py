@@ -69,7 +69,7 @@ def _build_figure_placeholders(line: ReportLine) -> dict[str, object]:
 
 
 def _describe_top_category(report: MonthReport) -> str:
-    about = [line for _section, line in report.lines() if line.what == "about" and line.n]
+    about = [line for _section, line in report.iter_lines() if line.what == "about" and line.n]
     if not about:
         return _("没有诉求归入事项。")
     most = [line.label for line in about if line.n == about[0].n]
@@ -118,7 +118,7 @@ def build_summary_sentences(report: MonthReport, where: str) -> list[str]:
 
     late = _("截至月底逾期%(n)s件%(then)s。") if report.over else _("截至今天逾期%(n)s件%(then)s。")
     heard = _("%(when)s，%(where)s收到诉求%(n)s条%(then)s。") % (of("heard") | {"when": when, "where": where})
-    unrecorded = report.over and not any(line.n for _section, line in report.lines())
+    unrecorded = report.over and not any(line.n for _section, line in report.iter_lines())
     met = report.get_total_line("meetings").n or get_feature_switches().is_on_within("meetings", month.place)
     return [
         heard + (_("这个月没有任何记录，0 只表示没有登记。") if unrecorded else ""),
@@ -152,7 +152,7 @@ def build_summary_charts(report: MonthReport) -> list[BarChart]:
     if report.across:
         title, parts = _("各社区诉求量"), [(name, lines[0]) for name, lines in report.across]
     else:
-        heard = [line for _section, line in report.lines() if line.parted == "channel"]
+        heard = [line for _section, line in report.iter_lines() if line.parted == "channel"]
         title, parts = _("诉求来源"), [(line.label, line) for line in heard]
     bars = sorted((ChartBar(name, line.n, line, month) for name, line in parts), key=lambda bar: -bar.n)
     return [one for one in (BarChart(_("环比和同比"), compared), BarChart(title, bars)) if one.bars]

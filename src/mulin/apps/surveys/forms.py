@@ -191,7 +191,7 @@ class TypoCorrectionForm(forms.Form):
             field = forms.CharField(label=label, initial=text, max_length=rules.LONGEST_LABEL)
             self.fields[f"text{number}"] = field
 
-    def texts(self) -> list[str]:
+    def get_corrected_texts(self) -> list[str]:
         """Return the corrected text of the question, then of its options."""
         return [self.cleaned_data[name] for name in self.fields]
 

@@ -230,7 +230,7 @@ class VoicesImport:
             return ""
         place, where = found
         number = row.text("phone").removesuffix(".0")  # programs that hold telephones as decimals write that
-        name, phone = Speaker(name=row.text("user"), phone=number).called()
+        name, phone = Speaker(name=row.text("user"), phone=number).get_contact_for_voice()
         one = ImportedMessage(row.line, text, place, where, heard, name, phone, row.text("id") or row.text("number"))
         one = replace(one, spotted=bool(row.text("where")), home=row.text("door"))
         one = replace(one, category=match_hotline_category(row.text("category")))

@@ -214,7 +214,7 @@ class BallotEntryForm(BallotNumberForm):
         """Return the fields for write-in names."""
         return [self[post.key] for post in self.vote.posts]
 
-    def reading(self) -> tally.Reading:
+    def build_reading(self) -> tally.Reading:
         """Return the ballot's marks and write-ins as a `tally.Reading`."""
         data = self.cleaned_data
         made = "".join(data.get(f"m{n}") or tally.BLANK for n in range(len(self.vote.ballot.lines)))
@@ -227,7 +227,7 @@ class BallotEntryForm(BallotNumberForm):
 
     def clean(self) -> None:
         """Require a blank ballot to be marked as such, so that a double tap on the button does not enter one."""
-        reading, whole = self.reading(), self.cleaned_data.get("whole")
+        reading, whole = self.build_reading(), self.cleaned_data.get("whole")
         empty = not reading.marks.strip(tally.BLANK) and not reading.written
         if empty and not whole:
             raise forms.ValidationError(ballot_marks.NOTHING)

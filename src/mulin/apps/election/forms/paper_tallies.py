@@ -93,7 +93,7 @@ class PaperTotalsForm(forms.Form):
             others = [self[name] for name in (post.key, f"spoiled_{post.key}") if name in self.fields]
             yield rules_text.get_post_title(self.file.state.rules, post.key), post.seats, pairs, others
 
-    def sums(self) -> PaperSums:
+    def build_paper_sums(self) -> PaperSums:
         """Return the typed figures as `PaperSums`, reading an empty field as zero."""
         data, lines = self.cleaned_data, range(len(self.vote.ballot.lines))
         return PaperSums(

@@ -168,9 +168,9 @@ def _save_ballot_form(seat: Seat, form: BallotEntryForm) -> bool:
         with refusal_as_form_error(form):
             number, now = form.cleaned_data["number"], timezone.now()
             if seat.role == Seat.Role.SCRUTINEER:
-                counting.rule_on_ballot(seat=seat, number=number, reading=form.reading(), now=now)
+                counting.rule_on_ballot(seat=seat, number=number, reading=form.build_reading(), now=now)
             else:
-                counting.record_typed_ballots(seat=seat, readings={number: form.reading()}, now=now)
+                counting.record_typed_ballots(seat=seat, readings={number: form.build_reading()}, now=now)
             return True
     return False
 

@@ -50,7 +50,7 @@ def serve_paper_totals_form(request: Request, seat: Seat, file: ElectionFile, vo
     form = PaperTotalsForm(sent, file=file, vote=vote, entered=paper_tallies.parse_paper_totals(hers) if hers else None)
     if form.is_valid():
         with refusal_as_form_error(form):
-            counting.enter_paper_totals(seat=seat, sums=form.sums(), now=timezone.now())
+            counting.enter_paper_totals(seat=seat, sums=form.build_paper_sums(), now=timezone.now())
             return redirect("election:seat", seat.uuid)
     closed = vote.tables[seat.table.order]
     context = {

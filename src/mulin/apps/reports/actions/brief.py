@@ -131,7 +131,7 @@ def publish_brief(*, number: str, by: Viewer, now: datetime) -> Brief:
         found = compute_brief_evidence(brief, now=now)
         if not found.matters:
             raise Refusal(_("还没有选事项。建议要有根据。"))
-        rates = {str(which): [rate.good, rate.n, rate.silent] for which, rate in found.three.named()}
+        rates = {str(which): [rate.good, rate.n, rate.silent] for which, rate in found.three.list_rates_with_kinds()}
         numbers = [matter.thread.number for matter in found.matters]
         chain = Chain.objects.filter(name=REGISTER).first()
         brief.head = chain.head if chain else canon.GENESIS

@@ -159,7 +159,9 @@ def show_month_report(request: Request, text: str) -> HttpResponse:
         "heads": summary.get_comparison_headings(),
         "shares": [
             (*row, *named)
-            for row, named in zip(summary.build_rate_comparison_rows(found), found.three.named(), strict=True)
+            for row, named in zip(
+                summary.build_rate_comparison_rows(found), found.three.list_rates_with_kinds(), strict=True
+            )
         ],
         "late": [(row, summary.describe_office_follow_up(row)) for row in found.late],
         "decided": [(item, homes.get(get_community_path(item.meeting.place_path), "")) for item in found.decided],
@@ -221,7 +223,7 @@ def download_month_figures(request: Request, text: str, form: str) -> HttpRespon
         {"section": section, "what": line.what, "label": line.label, "place": line.place or place.path,
          "by": line.parted, "key": line.key, "n": line.n,
          "last_month": line.compared[0], "last_year": line.compared[1]}
-        for section, line in found.lines()
+        for section, line in found.iter_lines()
     ]  # fmt: skip
     if form == "csv":
         lines = [tuple(facts[0]), *(tuple("" if one is None else one for one in row.values()) for row in facts)]

@@ -175,7 +175,7 @@ def _list_export_figures(viewer: Viewer, found: Overview, now: datetime) -> Iter
         yield "topics", topic.public_title, topic.place_path, str(topic.uuid), topic.people
     for which, rate in rates.compute_rates(
         build_recent_months_scope(now, len(found.period.months)), now=now, least=found.least
-    ).named():
+    ).list_rates_with_kinds():
         for part, n in (("good", rate.good), ("all", rate.n), ("silent", rate.silent)):
             yield "rates", str(which), "", part, n
     yield from (("commitments", name, "", "", found.counts[name, TOTAL]) for name in ("due", "on-time"))

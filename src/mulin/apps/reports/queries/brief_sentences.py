@@ -69,7 +69,7 @@ def build_brief_sentences(brief: Brief, found: BriefEvidence) -> list[Sentence]:
         return Clause(words, what, figures[what], then.get(what))
 
     def of(which: RateKind, words: str, place: int, what: str) -> Clause:
-        rate = dict(found.three.named())[which]
+        rate = dict(found.three.list_rates_with_kinds())[which]
         was = rates[which][place] if which in rates else None
         return Clause(words, f"{which}-{what}", (rate.good, rate.n, rate.silent)[place], was)
 

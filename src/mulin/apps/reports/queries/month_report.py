@@ -157,7 +157,7 @@ class MonthReport:
         """Return a figure's total line, without breakdown."""
         return next(line for one in self.sections for line in one.lines if line.what == what and not line.parted)
 
-    def lines(self) -> Iterable[tuple[str, ReportLine]]:
+    def iter_lines(self) -> Iterable[tuple[str, ReportLine]]:
         """Yield every figure with its section code, the per-community figures last."""
         for section in self.sections:
             yield from ((section.code, line) for line in section.lines)

@@ -196,7 +196,7 @@ class _OverviewCounter:
             self.found.add("heard", home, heard)
             self.found.channels += Counter({(channel, home): heard})
 
-    def count(self) -> Overview:
+    def count_all(self) -> Overview:
         self.count_by_month("opened", "opened_at")
         self.count_by_month("delivered", "delivered_at")
         self.count_rounds()
@@ -210,4 +210,4 @@ class _OverviewCounter:
 def compute_overview(viewer: Viewer, *, place: str = "", span: int, now: datetime) -> Overview:
     """Count the overview of one community, or all the viewer oversees; cached for a minute if nothing changes."""
     seen = place or sorted(grant.path for grant in viewer.grants if grant.verb == OFFICE)
-    return cache_count(lambda: _OverviewCounter(viewer, place, span, now).count(), "overview", seen, span, now=now)
+    return cache_count(lambda: _OverviewCounter(viewer, place, span, now).count_all(), "overview", seen, span, now=now)

@@ -78,7 +78,9 @@ def send_form_to_communities(
     # What the office typed holds for all communities.
     typed = {name: one for name, one in opened.setup.slots.items() if one.source == TYPED}
     setup = replace(
-        opened.setup, slots={**opened.setup.share().slots, **typed}, first_day=str(get_period_start(opened))
+        opened.setup,
+        slots={**opened.setup.strip_local_values().slots, **typed},
+        first_day=str(get_period_start(opened)),
     )
     with transaction.atomic():
         if done := idempotency.claim_form_token(key, now=now):

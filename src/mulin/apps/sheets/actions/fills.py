@@ -85,7 +85,7 @@ def _apply_remembered_setup(opened: OpenForm, form: RememberedForm, title: str, 
     if opened.layout and "example" in opened.layout.doubts:
         setup = replace(setup, checked=False)
     if form.title_key != strip_dates_from_title(title):
-        slots = setup.share().slots
+        slots = setup.strip_local_values().slots
         setup = replace(setup, slots=slots, query=None, wall=False, recipient="", purpose="", replace_rows=False)
     titles = initial_setup.list_titles(opened, title)
     query = setup.query if setup.query is not None else initial_setup.propose_resident_query(opened, *titles)
@@ -164,7 +164,11 @@ def _extract_blank_form(fill: Fill, opened: OpenForm) -> bytes:
 def remember_form_setup(*, fill: Fill, opened: OpenForm, by: Viewer, now: datetime) -> RememberedForm:
     """Save a form's setup for reuse across the sub-district, with its file if that is blank."""
     gate.require_permission(by, "change", fill)
-    kept = {"title": fill.title, "setup": opened.setup.share().dump(), "one_person": opened.setup.mode == RowMode.ONE}
+    kept = {
+        "title": fill.title,
+        "setup": opened.setup.strip_local_values().dump(),
+        "one_person": opened.setup.mode == RowMode.ONE,
+    }
     blank = _extract_blank_form(fill, opened)
     # An uploaded file may be named after a resident.
     file = {"blank": blank, "file_name": fill.title[:110] + PurePosixPath(fill.file_name).suffix[:8]} if blank else {}

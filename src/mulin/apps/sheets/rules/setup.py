@@ -126,7 +126,7 @@ class FormSetup:
         stored: dict[str, Any] = json.loads(text)
         return cls(**{**stored, "slots": {key: SlotAssignment(**one) for key, one in stored["slots"].items()}})
 
-    def share(self) -> FormSetup:
+    def strip_local_values(self) -> FormSetup:
         """Return the setup for other communities: without typed values, places, and 否 for unrecorded marks."""
         slots = {
             key: SlotAssignment(AS_LABELLED)

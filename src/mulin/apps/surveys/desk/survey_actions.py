@@ -32,7 +32,9 @@ def _build_question_actions(request: Request, one: Survey) -> dict[str, Action]:
         return f"{build_survey_link(one).href}?do=add"
 
     def correct(form: TypoCorrectionForm) -> None:
-        editing.correct_question_typos(number=number, question=key, texts=form.texts(), by=by, now=timezone.now())
+        editing.correct_question_typos(
+            number=number, question=key, texts=form.get_corrected_texts(), by=by, now=timezone.now()
+        )
 
     def build_wording_form(*sent: object) -> TypoCorrectionForm:
         if asked is None:

@@ -67,7 +67,7 @@ class Speaker:
     through: Person | None = None
     home: str = ""
 
-    def called(self) -> tuple[str, str]:
+    def get_contact_for_voice(self) -> tuple[str, str]:
         """Return the name and phone number to store on the voice because no person record holds them.
 
         A phone number in the name field is moved, since an API client or a file cannot be asked again.
@@ -156,14 +156,14 @@ def record_voice(
         else clean_words_and_time(words, heard_at, now)
     )
     words_public = words_public and bool(text)
-    spot = (ProblemLocation(where) if isinstance(where, str) else where).columns()
+    spot = (ProblemLocation(where) if isinstance(where, str) else where).to_voice_fields()
     due = min(now + FIRST_RESPONSE_TIME, ticket_due_at or now + FIRST_RESPONSE_TIME)
     if confidential:
         hers = speaker.person
         speaker = Speaker(name=hers.name, phone=speaker.phone or hers.phone) if hers else replace(speaker, home="")
-        text = redact_caller_details(text, *speaker.called())
+        text = redact_caller_details(text, *speaker.get_contact_for_voice())
         place, words_public, spot["for_unit"] = find_community_of_path(place.path) or place, False, False
-    name, telephone = speaker.called()
+    name, telephone = speaker.get_contact_for_voice()
     if words_public:
         require_guardian_consent(speaker.person, now)
     person_ref = str(speaker.person.uuid) if speaker.person else ""

@@ -40,7 +40,7 @@ class ProblemLocation:
     point: Point | None = None
     for_unit: bool = False
 
-    def columns(self) -> dict[str, Any]:
+    def to_voice_fields(self) -> dict[str, Any]:
         """Return the location as values for the fields of `Voice`."""
         lon, lat = self.point or (None, None)
         return {
@@ -70,9 +70,9 @@ def parse_problem_location(text: str, *, home: Place, at_home: bool = False, doo
 
 def erase_voice_location(voice: Voice) -> None:
     """Erase a voice's problem location and the speaker's address, as is done when its words are erased."""
-    for name, value in (NOWHERE.columns() | {"address": ""}).items():
+    for name, value in (NOWHERE.to_voice_fields() | {"address": ""}).items():
         setattr(voice, name, value)
-    voice.save(update_fields=[*NOWHERE.columns(), "address"])
+    voice.save(update_fields=[*NOWHERE.to_voice_fields(), "address"])
 
 
 def set_voice_location(*, number: str, text: str, at_home: bool, by: Viewer, now: datetime) -> Voice:
@@ -85,7 +85,7 @@ def set_voice_location(*, number: str, text: str, at_home: bool, by: Viewer, now
         where = parse_problem_location(text.strip(), home=home, at_home=at_home, door=voice.address)
         if not where.words and where.place is None:
             raise Refusal(_("请写明在哪里。"))
-        columns = {**where.columns(), "lat_e7": voice.lat_e7, "lon_e7": voice.lon_e7}
+        columns = {**where.to_voice_fields(), "lat_e7": voice.lat_e7, "lon_e7": voice.lon_e7}
         for name, value in columns.items():
             setattr(voice, name, value)
         voice.save(update_fields=[*columns])

@@ -100,7 +100,7 @@ def show_unit_home(request: Request) -> HttpResponse:
         "climbed": climbed,
         "offered": offered,
         "calls": list_unit_call_requests(units=units),
-        "three": three.named(),
+        "three": three.list_rates_with_kinds(),
         "link": f"span={RATE_MONTHS}&unit={groups[0].uuid}" if groups else "",
     }
     return serve_list(request, listing, "voice/unit_home.html", context)

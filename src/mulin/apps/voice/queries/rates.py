@@ -41,7 +41,7 @@ class RateSet(NamedTuple):
     solved: Rate
     satisfied: Rate
 
-    def named(self) -> list[tuple[RateKind, Rate]]:
+    def list_rates_with_kinds(self) -> list[tuple[RateKind, Rate]]:
         """Return each rate paired with its kind."""
         return list(zip(RateKind, self, strict=True))
 

@@ -139,7 +139,7 @@ def show_public_rates(request: Request) -> HttpResponse:
     least = rates.get_minimum_sample_on(to_local_date(now))
     lines = _build_rate_table_rows(by, rates.compute_rates_by_group(by, narrow, now=now, least=least), chosen)
     context = {
-        "three": rates.compute_rates(narrow, now=now, least=least).named(),
+        "three": rates.compute_rates(narrow, now=now, least=least).list_rates_with_kinds(),
         "link": urlencode(chosen),
         "page": Paginator(lines, ROWS).get_page(request.GET.get("page")),
         "of_what": _describe_rate_scope(narrow),
