@@ -5,6 +5,7 @@
 These communities and so many residents give every app some rows. With --backups there is a set for each database,
 and a later keys file from after one survey answer was erased.
 An archive is made once and never again: it stands for the installations of its day.
+The programs below use today's names; for a commit with other names, run that commit's copy of this script.
 """
 
 import argparse
@@ -20,7 +21,7 @@ sys.path.insert(0, str(ROOT))
 
 from tests.cluster import binaries, cluster  # noqa: E402
 
-SETUP = "from mulin.project.ready import prepare; prepare()\n"
+SETUP = "from mulin.project.django_setup import prepare; prepare()\n"
 BUILD = """
 import datetime, sys
 from django.core.management import call_command
@@ -28,17 +29,18 @@ from mulin.core.records import attachments
 from mulin.project.demo import build
 attachments.EDGE = 32  # photos would be half of the archive
 call_command("migrate", verbosity=0)
-build.fill(build.Options(datetime.date(2026, 12, 1), residents=int(sys.argv[1]), communities=sys.argv[2:]))
+options = build.DemoOptions(datetime.date(2026, 12, 1), residents=int(sys.argv[1]), communities=sys.argv[2:])
+build.seed_database(options)
 """
 BACK_UP = """
 import datetime, pathlib, shutil, sys
 from mulin.apps.surveys.models import SurveyAnswer
-from mulin.project.backup.making import make
-from mulin.project.backup.backup_folder import Rule, Shelf
-shelf, now = Shelf(pathlib.Path(sys.argv[1])), datetime.datetime(2026, 12, 1, 18, tzinfo=datetime.UTC)
-make(shelf, Rule(), now=now)
+from mulin.project.backup.creation import create_backup_set
+from mulin.project.backup.backup_folder import BackupFolder, BackupRetention
+shelf, now = BackupFolder(pathlib.Path(sys.argv[1])), datetime.datetime(2026, 12, 1, 18, tzinfo=datetime.UTC)
+create_backup_set(shelf, BackupRetention(), now=now)
 SurveyAnswer.objects.filter(survey__closed_at=None).latest("pk").delete()
-shutil.rmtree(make(shelf, Rule(), now=now + datetime.timedelta(days=1)).folder)
+shutil.rmtree(create_backup_set(shelf, BackupRetention(), now=now + datetime.timedelta(days=1)).folder)
 """
 
 

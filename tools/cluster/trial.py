@@ -20,12 +20,13 @@ RESIDENTS = 4
 EACH_PHASE = 40  # receipts before the first kill, and after each
 NOTICED, ALONE = 5, 12  # seconds in which Caddy must notice a lost server, and for which the other then serves alone
 COMMUNITY = """
-from mulin.project.ready import prepare; prepare()
+from mulin.project.django_setup import prepare; prepare()
 from django.utils import timezone
 from mulin.core.gate import SYSTEM
 from mulin.core.places.actions import add_place
-from mulin.core.places.queries import street
-print(add_place(parent=street(), kind="community", code="GH", name="桂花社区", by=SYSTEM, now=timezone.now()).pk)
+from mulin.core.places.queries import find_subdistrict
+street = find_subdistrict()
+print(add_place(parent=street, kind="community", code="GH", name="桂花社区", by=SYSTEM, now=timezone.now()).pk)
 """
 REPORTS = """
 SELECT words.text, thread.number, photo.uuid, photo.sha256 FROM street_trial0.voice_voice voice

@@ -38,8 +38,8 @@ PHONES, BYTES_A_SECOND, PAGES, FILM_BYTES = 30, 125_000, 30, 50 * 2**20
 FILM, FIRST_PORT, STARTUP_TIMEOUT_SECONDS = f"{'0' * 64}.mp4", 8443, 120
 CADDYFILE = Path(mulin.__file__).parents[2] / "deploy" / "Caddyfile"
 SERVE = (
-    "import sys, django; django.setup(); from mulin.project.serving.web import Server; "
-    "Server(bind=sys.argv[1], name='mulin-bench').run()"
+    "import sys, django; django.setup(); from mulin.project.serving.web import GunicornServer; "
+    "GunicornServer(bind=sys.argv[1], name='mulin-bench').run()"
 )
 
 

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from django.urls import reverse
 from django.utils import timezone
 
-from mulin.apps.voice.actions import intake as voices
+from mulin.apps.voice.actions import intake
 from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.queries.similar import MAX_TYPED_CHARACTERS, find_similar_items
 from mulin.apps.voice.queries.similarity_index import build_full_index, keeper
@@ -35,7 +35,7 @@ def bench_voice_intake(at: str, count: int) -> Figure:
     for turn in range(count):
         text, door = next(words), doors[turn % len(doors)]
         began = time.perf_counter()
-        voices.record_voice(by=COUNTER, now=timezone.now(), words=text, channel=Channel.COUNTER, place=door)
+        intake.record_voice(by=COUNTER, now=timezone.now(), words=text, channel=Channel.COUNTER, place=door)
         spent.append((time.perf_counter() - began) * 1e3)
     cpu = (time.process_time() - cpu) / count * 1e3
     note = f"{count} in a row; median {statistics.median(spent):.2f} ms, CPU {cpu:.2f} ms"
@@ -50,7 +50,7 @@ def bench_list_pages(at: str, pages: int) -> Figure:
     asked += [(passer, f"{public}?state={state}") for state in ("running", "late", "solved")]
     asked += [(passer, f"{public}?place={place.path}") for place in list_communities()[:pages]]
     asked += [(worker, f"{desk}?page={page}") for page in range(1, pages + 1)]
-    spent = [time_best_run(lambda one=one: one[0].ask(one[1])) for one in asked]  # type: ignore[misc]
+    spent = [time_best_run(lambda one=one: one[0].send_request(one[1])) for one in asked]  # type: ignore[misc]
     middle = statistics.median(spent)
     note = f"{len(spent)} pages of 20, the whole request, each the best of {ROUNDS}; median {middle:.1f} ms"
     return Figure(f"list.p95_ms@{at}", round(compute_p95(spent), 2), "ms", note=note)
