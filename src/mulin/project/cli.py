@@ -22,7 +22,7 @@ from mulin.project.checking import command as checking
 from mulin.project.demo import command as demo
 from mulin.project.district import command as district
 from mulin.project.django_setup import NotReady, prepare
-from mulin.project.imports import command as lists
+from mulin.project.imports import command as list_imports
 from mulin.project.imports import holidays, sheet_options, streets
 from mulin.project.installing import command as installing
 from mulin.project.moving import command as moving
@@ -121,7 +121,7 @@ def parser() -> argparse.ArgumentParser:
     demo.add_parser(commands)
     serving.add_serving_parsers(commands)
     imports = commands.add_parser("import", help="bring in real data").add_subparsers(dest="what", required=True)
-    lists.add_list_import_parsers(imports)
+    list_imports.add_list_import_parsers(imports)
     streets.add_streets_parser(imports)
     holidays.add_holidays_parser(imports)
     one = imports.add_parser("messages", help="messages people wrote, XLSX, XLS or CSV, into voices")
@@ -138,7 +138,7 @@ def parser() -> argparse.ArgumentParser:
     one.add_argument("--dry-run", action="store_true")
     one.add_argument("--rejects", type=Path, help="where the rows that did not come in are written")
     one.add_argument("--limit", type=int, default=0)
-    lists.add_answer_options(one)
+    list_imports.add_answer_options(one)
     return top
 
 

@@ -92,7 +92,8 @@ def explain_known_error(fault: Exception) -> str:
     if is_disk_full_error(fault):
         return DISK_FULL
     if isinstance(fault, OSError) and fault.filename:
-        return f"{fault.filename} 用不了：{ERRNO_MESSAGES.get(fault.errno or 0, fault.strerror)}。 Cannot use it: {fault.strerror}."
+        cause = ERRNO_MESSAGES.get(fault.errno or 0, fault.strerror)
+        return f"{fault.filename} 用不了：{cause}。 Cannot use it: {fault.strerror}."
     return ""
 
 

@@ -26,10 +26,10 @@ from mulin.core.access.actions import sign_in_as_demo_user
 from mulin.core.access.models import Card, Login
 from mulin.core.i18n.language import is_english_active
 from mulin.core.web.pages import Request, View, declare_page_access
-from mulin.project.demo import borrowing, build, story_player, year
+from mulin.project.demo import borrowing, build, year
+from mulin.project.demo.context import build_story_form_token, get_story_number
 from mulin.project.demo.map import render_town_svg
 from mulin.project.demo.staff import PASSWORD
-from mulin.project.demo.story_player import build_story_form_token
 
 SLIP, CARD, KEEPER = "slip", "card", "keeper"
 ELECTION_DAYS_AGO = {
@@ -130,14 +130,14 @@ def get_built_demo_or_404() -> build.DemoInfo:
 def choose_receipt_story() -> str:
     """Choose the demo story whose receipt the visitor holds, preferring one that awaits evaluation."""
     for story in SLIP_STORIES:
-        if Matter.objects.filter(thread__number=story_player.get_story_number(story), phase__in=JUDGING).exists():
+        if Matter.objects.filter(thread__number=get_story_number(story), phase__in=JUDGING).exists():
             return story
     return SLIP_STORIES[-1]
 
 
 def get_story_receipt(story: str) -> tuple[str, str]:
     """Return the reference number and the secret of a demo story's receipt."""
-    number = story_player.get_story_number(story)
+    number = get_story_number(story)
     if not number:
         raise Http404
     return number, derive_receipt_secret(number, build_story_form_token(story))

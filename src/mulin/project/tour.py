@@ -18,7 +18,7 @@ from mulin.apps.deliberation.models import Resolution
 from mulin.apps.deliberation.rules import room
 from mulin.apps.deliberation.rules.state import Vote
 from mulin.apps.voice.models import Evaluation, Matter, Voice
-from mulin.core.access.qr import render_qr_svg as qr
+from mulin.core.access.qr import render_qr_svg
 from mulin.core.meetings.rules import describe_missing_quorum
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Entry
@@ -28,8 +28,7 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.project.demo.parking import MOTION
 from mulin.project.demo.stories import Story, StoryStep, get_tour_story
 from mulin.project.demo_start import get_built_demo_or_404, get_story_receipt, require_demo_mode
-from mulin.project.tamper import TamperingResult
-from mulin.project.tamper import simulate_tampering as try_it
+from mulin.project.tamper import TamperingResult, simulate_tampering
 from mulin.project.tour_form import build_form_scene
 
 EVENT_TYPE_BY_STEP = {
@@ -147,7 +146,7 @@ def _build_tour_context(request: Request, tampering: TamperingResult | None) -> 
         "told": told,
         "judged": judged,
         "answer_by": to_local_date(voice.recorded_at) + timedelta(days=7),
-        "qr": qr(link, number),
+        "qr": render_qr_svg(link, number),
         "day": find_latest_sealed_day(),
         "tampering": tampering,
         "council": build_council_scene(),
@@ -171,5 +170,5 @@ def show_tampering_demo(request: Request) -> HttpResponse:
         return redirect("tour")
     get_built_demo_or_404()
     number, _secret = get_story_receipt(get_tour_story().key)
-    tampering = try_it(number, verb="promised", field="what", word=WORD, other=OTHER)
+    tampering = simulate_tampering(number, verb="promised", field="what", word=WORD, other=OTHER)
     return render(request, "project/tour.html", _build_tour_context(request, tampering))

@@ -11,7 +11,7 @@ from mulin.core.meetings.rules import NO_PROCEDURE, list_action_violations
 from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.writing import load_thread_entries
 from mulin.project.demo import build, year
-from mulin.project.demo.story_player import get_story_number
+from mulin.project.demo.context import get_story_number
 
 
 def test_the_year_has_fifty_three_talks_and_over_twenty_hard_problems_solved(demo: build.DemoInfo) -> None:

@@ -19,7 +19,8 @@ from mulin.core.gate import Grant, Viewer
 from mulin.core.jobs.models import Job
 from mulin.core.jobs.running import run_next_job
 from mulin.core.places.queries import get_community_path
-from mulin.project.demo import build, english, newspaper_issues, story_player
+from mulin.project.demo import build, english, newspaper_issues
+from mulin.project.demo.context import get_story_number
 from tests.project.demo.conftest import Home, lives_in
 
 LAMP = "七号楼二楼到三楼灯不亮、扶手断"
@@ -45,7 +46,7 @@ def test_every_matter_and_activity_has_an_english_title(demo: build.DemoInfo) ->
 
 
 def test_an_english_browser_reads_english_titles_in_the_demo_alone(demo: build.DemoInfo, settings: object) -> None:
-    address = f"/search/?q={story_player.get_story_number('flagship')}"
+    address = f"/search/?q={get_story_number('flagship')}"
 
     def read_heading(language: str) -> str:
         page = Client(headers={"accept-language": language}).get(address, follow=True).text

@@ -17,7 +17,7 @@ from mulin.core.records.models import Once
 from mulin.project import command_errors
 from mulin.project.cli import main
 from mulin.project.demo import build
-from mulin.project.demo.story_player import build_story_form_token
+from mulin.project.demo.context import build_story_form_token
 from mulin.project.django_setup import NotReady
 from mulin.project.serving import command, preflight, startup
 

@@ -71,8 +71,8 @@ class Drawing:
         """Stroke an outline with a line `pen` millimetres wide, with round ends."""
         broken = f' stroke-dasharray="{dashes}"' if dashes else ""
         self._parts.append(
-            f'<path fill="none" stroke="{format_hex_colour(colour)}" stroke-width="{format_coordinate(pen)}" stroke-linecap="round" '
-            f'stroke-linejoin="round"{broken} d="{outline.data}"/>'
+            f'<path fill="none" stroke="{format_hex_colour(colour)}" stroke-width="{format_coordinate(pen)}" '
+            f'stroke-linecap="round" stroke-linejoin="round"{broken} d="{outline.data}"/>'
         )
 
     def words(
@@ -117,7 +117,8 @@ class Drawing:
         """Embed another drawing, scaled to the given width, and return its height."""
         high = other.high * wide / other.wide
         self._parts.append(
-            f'<svg x="{format_coordinate(at[0])}" y="{format_coordinate(at[1])}" width="{format_coordinate(wide)}" height="{format_coordinate(high)}" '
+            f'<svg x="{format_coordinate(at[0])}" y="{format_coordinate(at[1])}" '
+            f'width="{format_coordinate(wide)}" height="{format_coordinate(high)}" '
             f'viewBox="0 0 {format_coordinate(other.wide)} {format_coordinate(other.high)}">{other.inner}</svg>'
         )
         self.missing.update(other.missing)
@@ -136,11 +137,13 @@ class Drawing:
         """Return the drawing as an SVG document for a print shop, with 3 mm of bleed and cut marks."""
         w, h, near, far = self.wide, self.high, BLEED + 1, MARGIN - 1
         upright = "".join(
-            f"M{format_coordinate(x)} {-near}V{-far}M{format_coordinate(x)} {format_coordinate(h + near)}V{format_coordinate(h + far)}"
+            f"M{format_coordinate(x)} {-near}V{-far}"
+            f"M{format_coordinate(x)} {format_coordinate(h + near)}V{format_coordinate(h + far)}"
             for x in (0, w)
         )
         level = "".join(
-            f"M{-near} {format_coordinate(y)}H{-far}M{format_coordinate(w + near)} {format_coordinate(y)}H{format_coordinate(w + far)}"
+            f"M{-near} {format_coordinate(y)}H{-far}"
+            f"M{format_coordinate(w + near)} {format_coordinate(y)}H{format_coordinate(w + far)}"
             for y in (0, h)
         )
         bleed = build_rectangle(-BLEED, -BLEED, w + 2 * BLEED, h + 2 * BLEED).data

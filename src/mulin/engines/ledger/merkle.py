@@ -115,9 +115,10 @@ def is_valid_consistency_proof(
     Examples
     --------
     >>> hashes = ["a", "b", "c", "d", "e"]
-    >>> is_valid_consistency_proof(3, compute_merkle_root(hashes[:3]), 5, compute_merkle_root(hashes), build_consistency_proof(hashes, 3))
+    >>> root, proof = compute_merkle_root(hashes), build_consistency_proof(hashes, 3)
+    >>> is_valid_consistency_proof(3, compute_merkle_root(hashes[:3]), 5, root, proof)
     True
-    >>> is_valid_consistency_proof(3, compute_merkle_root(["a", "x", "c"]), 5, compute_merkle_root(hashes), build_consistency_proof(hashes, 3))
+    >>> is_valid_consistency_proof(3, compute_merkle_root(["a", "x", "c"]), 5, root, proof)
     False
 
     """

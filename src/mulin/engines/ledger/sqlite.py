@@ -52,10 +52,11 @@ class SqliteStore:
             "roles": f"SELECT id FROM {account} WHERE kind IN ('issue', 'debt')",  # noqa: S608
             "pools": f"SELECT DISTINCT pool FROM {account} WHERE id IN {named} AND pool IS NOT NULL",  # noqa: S608
             "accounts": f"SELECT {ACCOUNT_COLUMNS} FROM {account} WHERE id IN {named} ORDER BY id",  # noqa: S608
-            "uses": f"SELECT t.visit, t.turn, NOT {build_cancelled_row_sql(prefix)} FROM {row} t WHERE t.visit IN {named} "  # noqa: S608
-            "ORDER BY t.visit, t.turn",
+            "uses": f"SELECT t.visit, t.turn, NOT {build_cancelled_row_sql(prefix)} FROM {row} t "  # noqa: S608
+            f"WHERE t.visit IN {named} ORDER BY t.visit, t.turn",
             "services": "SELECT t.helper, t.number, t.served, t.began, t.ended, t.minutes, t.at "  # noqa: S608
-            f"FROM {row} t WHERE t.helper IN {named} AND t.began >= ? AND NOT {build_cancelled_row_sql(prefix)} ORDER BY t.number",
+            f"FROM {row} t WHERE t.helper IN {named} AND t.began >= ? "
+            f"AND NOT {build_cancelled_row_sql(prefix)} ORDER BY t.number",
             "insert": f"INSERT INTO {row} ({ROW_COLUMNS}) VALUES ({', '.join('?' * len(FIELDS))})",  # noqa: S608
             "account": f"INSERT INTO {account} ({ACCOUNT_COLUMNS}) VALUES ({', '.join('?' * 12)}) "  # noqa: S608
             "ON CONFLICT (id) DO UPDATE SET floor = excluded.floor, ceiling = excluded.ceiling, pool = excluded.pool, "

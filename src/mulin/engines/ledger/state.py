@@ -159,7 +159,7 @@ class LedgerDraft:
 
     def append(self, values: tuple[Any, ...]) -> Row:
         """Hash a new row onto the journal's chain and add it to the draft's indexes."""
-        text = encode_json_unchecked(values)  # `well_formed` has looked at them
+        text = encode_json_unchecked(values)  # `is_command_well_formed` has checked them
         row = Row._make((*values, compute_chain_hash(self.head, text)))
         self.index_row(row)
         self.texts[row.number] = text

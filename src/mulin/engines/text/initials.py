@@ -93,10 +93,22 @@ def matches_pinyin_initials(name: str, typed: str) -> bool:
 
     Examples
     --------
-    >>> matches_pinyin_initials("王桂芳", "wg"), matches_pinyin_initials("王鑫", "wx"), matches_pinyin_initials("李志强", "wg"), matches_pinyin_initials("王", "wg")
-    (True, True, False, False)
-    >>> matches_pinyin_initials("乐一心", "lyx"), matches_pinyin_initials("乐一心", "yyx"), matches_pinyin_initials("尉迟一心", "ycyx"), matches_pinyin_initials("甄朝霞", "zzx")
-    (True, True, True, True)
+    >>> matches_pinyin_initials("王桂芳", "wg")
+    True
+    >>> matches_pinyin_initials("王鑫", "wx")
+    True
+    >>> matches_pinyin_initials("李志强", "wg")
+    False
+    >>> matches_pinyin_initials("王", "wg")
+    False
+    >>> matches_pinyin_initials("乐一心", "lyx")
+    True
+    >>> matches_pinyin_initials("乐一心", "yyx")
+    True
+    >>> matches_pinyin_initials("尉迟一心", "ycyx")
+    True
+    >>> matches_pinyin_initials("甄朝霞", "zzx")
+    True
 
     """
     return len(typed) <= len(name) and all(

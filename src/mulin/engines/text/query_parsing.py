@@ -141,8 +141,12 @@ def broaden_search_question(text: str) -> str:
 
     Examples
     --------
-    >>> broaden_search_question("电梯加装"), broaden_search_question("桂花物业有限公司"), broaden_search_question("居住证")
-    ('电梯 加装', '桂花 物业', '居住证')
+    >>> broaden_search_question("电梯加装")
+    '电梯 加装'
+    >>> broaden_search_question("桂花物业有限公司")
+    '桂花 物业'
+    >>> broaden_search_question("居住证")
+    '居住证'
 
     """
     words = []

@@ -33,8 +33,9 @@ class Match:
 class Index:
     """An in-memory similarity index of messages, stored by key.
 
-    Each n-gram lists where it stands in the messages' vectors, `NGRAMS_PER_MESSAGE` entries a message. Frequencies are those of the
-    moment a message comes in: build the index anew at night, so that early messages are weighed like late ones.
+    Each n-gram lists where it stands in the messages' vectors, `NGRAMS_PER_MESSAGE` entries a message. Frequencies
+    are those of the moment a message comes in: build the index anew at night, so that early messages are weighed like
+    late ones.
 
     Parameters
     ----------

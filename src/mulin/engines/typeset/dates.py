@@ -22,8 +22,10 @@ def format_short_chinese_date(day: date, seen_from: date) -> str:
 
     Examples
     --------
-    >>> format_short_chinese_date(date(2026, 12, 3), date(2026, 11, 24)), format_short_chinese_date(date(2027, 1, 4), date(2026, 12, 24))
-    ('12月3日', '2027年1月4日')
+    >>> format_short_chinese_date(date(2026, 12, 3), date(2026, 11, 24))
+    '12月3日'
+    >>> format_short_chinese_date(date(2027, 1, 4), date(2026, 12, 24))
+    '2027年1月4日'
 
     """
     return f"{day.month}月{day.day}日" if day.year == seen_from.year else format_chinese_date(day)

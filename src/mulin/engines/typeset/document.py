@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from typing import Any, ClassVar, NamedTuple, Protocol, runtime_checkable
 
 TemplateData = dict[str, Any]
-"""Nested dicts and lists of str, `Narrow`, int, float and bool, as the template reads them."""
+"""Nested dicts and lists of str, `NarrowText`, int, float and bool, as the template reads them."""
 
 
 class NarrowText(NamedTuple):

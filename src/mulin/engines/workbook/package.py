@@ -92,7 +92,7 @@ class OfficePackage:
                 root[:] = [one for one in root if one.get(attribute) != value]
 
     def save(self, gaps: Mapping[str, str] | None = None) -> bytes:
-        """Return the package as deterministic ZIP bytes; `gaps` holds the XML that replaces a part's `ADDED_ROWS_MARKER`."""
+        """Return the package as deterministic ZIP bytes; `gaps` holds the XML for each part's `ADDED_ROWS_MARKER`."""
         out = io.BytesIO()
         with zipfile.ZipFile(out, "w") as file:
             for name, data in self.parts.items():

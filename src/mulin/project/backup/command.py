@@ -21,7 +21,7 @@ DONE, WRONG, REFUSED = 0, 1, 2
 
 
 def add_backup_parsers(commands: Any) -> None:
-    """Add the `run_backup_command`, `run_restore_command` and `run_drill_command` subcommands."""
+    """Add the `backup`, `restore` and `drill` subcommands."""
     one = commands.add_parser("backup", help="keep everything as of now; the server may go on running")
     one.add_argument("--to", type=Path, metavar="DIR", help="another folder than MULIN_BACKUP_DIR")
     one.add_argument("--keep", type=int, metavar="N", help="keep the last set of each of N days")
@@ -181,9 +181,9 @@ def run_restore_command(args: argparse.Namespace) -> int:
         return _print_error(
             f"没有恢复成：{said}。什么也没有留下，可以再来一次。 Nothing was restored, try again ({error})."
         )
-    from mulin.project.backup import unpack as moved  # noqa: PLC0415
+    from mulin.project.backup import unpack  # noqa: PLC0415
 
-    moved.finalize_restore(work, home, good=status == DONE, store=store)
+    unpack.finalize_restore(work, home, good=status == DONE, store=store)
     if status == DONE:
         _print_line(f"✓ 恢复好了 restored: {home}")
     else:

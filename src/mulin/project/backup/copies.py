@@ -40,9 +40,8 @@ def copy_backup_to_mirrors(made: BackupResult, plan: BackupSettings, *, now: dat
                 copies.append(copy(made, shelf))
                 shelf.prune_expired(plan.rule, now, spare=made.folder.name)
         except (OSError, Unusable) as error:
-            failures.append(
-                f"备份做好了，但是没有抄到 {root}：{describe_system_error(error) or error} The backup was made, but not copied there."
-            )
+            cause = describe_system_error(error) or error
+            failures.append(f"备份做好了，但是没有抄到 {root}：{cause} The backup was made, but not copied there.")
     if failures:
         raise Unusable("\n".join(dict.fromkeys(failures)))
     return copies

@@ -233,9 +233,14 @@ def _restore_postgres(found: OpenedBackup, keys: KeysFile) -> None:
             read_backup_part(found.get_part_path("data"), out, found.identity)
         for section in ("pre-data", "data", "post-data"):
             command = [
-                locate_postgres_tool("pg_restore"), "--no-owner", "--no-privileges", "--exit-on-error", f"--section={section}",
-                *build_connection_args(entry), str(plain / "data"),
-            ]  # fmt: skip
+                locate_postgres_tool("pg_restore"),
+                "--no-owner",
+                "--no-privileges",
+                "--exit-on-error",
+                f"--section={section}",
+                *build_connection_args(entry),
+                str(plain / "data"),
+            ]
             env = {**build_password_env(entry), "PGAPPNAME": restore_marker.format_application_name(target)}
             done = subprocess.run(command, env=env, capture_output=True, check=False)  # noqa: S603 - a fixed command
             if done.returncode:

@@ -113,9 +113,18 @@ class PostgresSnapshot:
         """Yield the output of pg_dump for this snapshot, without the excluded tables' rows."""
         apart = [f"--exclude-table-data={self.schema}.{table}" for table in EXCLUDED_TABLES]
         command = [
-            locate_postgres_tool("pg_dump"), "-Fc", "-Z", "1", "--no-owner", "--no-privileges", "--lock-wait-timeout=20s",
-            f"--snapshot={self.name}", f"--schema={self.schema}", *apart, *build_connection_args(self.own.settings_dict),
-        ]  # fmt: skip
+            locate_postgres_tool("pg_dump"),
+            "-Fc",
+            "-Z",
+            "1",
+            "--no-owner",
+            "--no-privileges",
+            "--lock-wait-timeout=20s",
+            f"--snapshot={self.name}",
+            f"--schema={self.schema}",
+            *apart,
+            *build_connection_args(self.own.settings_dict),
+        ]
         with subprocess.Popen(  # noqa: S603 - a fixed command; the names are checked
             command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, env=build_password_env(self.own.settings_dict)
         ) as dump:

@@ -22,9 +22,8 @@ from typing import Protocol
 
 from mulin import __version__
 
-HELPER_MODULES = frozenset(
-    {"cluster", "command", "contract", "pabulib", "report"}
-)  # modules of this package that measure nothing
+# The modules of this package that measure nothing; every other module is a benchmark.
+HELPER_MODULES = frozenset({"cluster", "command", "contract", "pabulib", "report", "text_data"})
 
 
 class Missing(Exception):  # noqa: N818 - named by what it is

@@ -33,8 +33,8 @@ def describe_run_environment(now: datetime, load: tuple[float, float, float]) ->
     """Describe when a benchmark ran, on which machine and under what load."""
     return (
         f"{now:%Y-%m-%d %H:%M} UTC, Python {platform.python_version()}, {platform.system()} on {platform.machine()}: "
-        f"{_get_cpu_name() or 'unknown processor'}, {os.cpu_count()} cores, {_get_memory_gb():.0f} GB. Load at the start: "
-        f"{load[0]:.1f} (1 min), {load[2]:.1f} (15 min)"
+        f"{_get_cpu_name() or 'unknown processor'}, {os.cpu_count()} cores, {_get_memory_gb():.0f} GB. "
+        f"Load at the start: {load[0]:.1f} (1 min), {load[2]:.1f} (15 min)"
     )
 
 

@@ -155,9 +155,13 @@ def _check_films_folder() -> Iterator[Finding]:
         )  # fmt: skip
     elif not folder.is_dir() or not os.access(folder, os.W_OK):
         yield Finding(
-            WARNING, "films", f"写不进 {folder}，空中课堂放不了录像。", f"{folder} cannot be written: no film is shown.",
-            f"请建好：install -d -m 0755 -o mulin {folder}", f"Create it: install -d -m 0755 -o mulin {folder}",
-        )  # fmt: skip
+            WARNING,
+            "films",
+            f"写不进 {folder}，空中课堂放不了录像。",
+            f"{folder} cannot be written: no film is shown.",
+            f"请建好：install -d -m 0755 -o mulin {folder}",
+            f"Create it: install -d -m 0755 -o mulin {folder}",
+        )
 
 
 def check_unknown_variables(environ: Mapping[str, str]) -> Iterator[Finding]:

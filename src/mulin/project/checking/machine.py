@@ -88,9 +88,13 @@ def check_backups(now: datetime) -> Iterator[Finding]:
         )  # fmt: skip
     if last and last.missing:
         yield Finding(
-            WARNING, "backup-files", f"有 {last.missing} 个附件不在磁盘上。", f"{last.missing} attachments are missing.",
-            "mulin backup 会列出来，请从旧的备份里找回。", "`mulin backup` names them; look in older sets.",
-        )  # fmt: skip
+            WARNING,
+            "backup-files",
+            f"有 {last.missing} 个附件不在磁盘上。",
+            f"{last.missing} attachments are missing.",
+            "mulin backup 会列出来，请从旧的备份里找回。",
+            "`mulin backup` names them; look in older sets.",
+        )
     drill = status.find_latest_drill()
     if drill is None or not drill.good or now - drill.at > OLD_DRILL:
         yield Finding(

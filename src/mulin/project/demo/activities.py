@@ -22,8 +22,8 @@ from mulin.core.records.days import ZONE, start_of_day
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 from mulin.project.demo import stories
+from mulin.project.demo.context import DemoContext
 from mulin.project.demo.schedule import YEAR, get_demo_date
-from mulin.project.demo.story_player import DemoContext
 
 Timeline = Iterator[datetime]
 HOME, READING_ROOM, PARK = "GH", "桂花图书室", "桂花小游园"

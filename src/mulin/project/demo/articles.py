@@ -20,9 +20,9 @@ from mulin.core.people.actions.consents import withdraw_consent
 from mulin.core.people.models import Person, Purpose
 from mulin.core.records.days import start_of_day
 from mulin.project.demo import stories
+from mulin.project.demo.context import DemoContext, get_story_number
 from mulin.project.demo.pictures import get_demo_photo
 from mulin.project.demo.schedule import get_demo_date
-from mulin.project.demo.story_player import DemoContext, get_story_number
 
 FOLDER = Path(__file__).with_suffix("")
 WEEKDAYS = "一二三四五六日"

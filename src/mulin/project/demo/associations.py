@@ -24,8 +24,8 @@ from mulin.core.records import money
 from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.writing import write_to_register
 from mulin.project.demo import stories
+from mulin.project.demo.context import DemoContext
 from mulin.project.demo.schedule import YEAR, get_demo_date
-from mulin.project.demo.story_player import DemoContext
 
 Timeline = Iterator[datetime]
 REGISTERED, DORMANT, CHOIR = "百果助老协会", "采茶戏班", "桂花合唱团"
@@ -145,9 +145,14 @@ def _seed_choir_rehearsals(stage: DemoContext) -> Timeline:
     yield (now := mornings[0] - timedelta(days=5))
     when = [planning.OccasionPlan(one, one + timedelta(minutes=90), None, "社区活动室", 0) for one in mornings]
     made = planning.announce_activity(
-        kind="practice", words=planning.ActivityDescription("合唱团排练"), place=row.group.place, group=row.group, when=when,
-        by=worker, now=now,
-    )  # fmt: skip
+        kind="practice",
+        words=planning.ActivityDescription("合唱团排练"),
+        place=row.group.place,
+        group=row.group,
+        when=when,
+        by=worker,
+        now=now,
+    )
     singers = [one.person for one in queries.list_current_memberships(row).select_related("person").order_by("pk")]
     for order, morning in enumerate(mornings[:8], 1):
         yield (now := morning + timedelta(hours=2))

@@ -26,9 +26,9 @@ from mulin.core.places.models import Facility
 from mulin.core.places.open_days import OpenDays
 from mulin.core.places.queries import get_community_path
 from mulin.core.records.days import end_of_day, start_of_day, to_local_date
+from mulin.project.demo.context import DemoContext
 from mulin.project.demo.names import MEN, NameGenerator
 from mulin.project.demo.schedule import get_demo_date
-from mulin.project.demo.story_player import DemoContext
 
 DATA = Path(__file__).with_suffix(".toml")
 KEEPERS, KEEPER_PIN = "ZW:readers", "583920"

@@ -10,9 +10,9 @@ from mulin.apps.reports.actions.brief import BriefText
 from mulin.apps.voice.models import Matter
 from mulin.core.gate import Viewer
 from mulin.core.records.days import start_of_day, to_local_date
+from mulin.project.demo.context import DemoContext
 from mulin.project.demo.schedule import get_demo_date
 from mulin.project.demo.staff import DEPUTY
-from mulin.project.demo.story_player import DemoContext
 
 MAX_MATTERS = 8
 LIGHTS = BriefText(

@@ -19,6 +19,7 @@ from mulin.core.places.models import Place
 from mulin.core.records import checks, idempotency
 from mulin.core.records.days import start_of_day
 from mulin.core.records.models import Once
+from mulin.project import gc_tuning
 from mulin.project.demo import (
     articles,
     diaries,
@@ -35,10 +36,9 @@ from mulin.project.demo import (
     walking_network,
     year,
 )
+from mulin.project.demo.context import DemoContext
 from mulin.project.demo.seeded_random import use_seeded_urandom
-from mulin.project.demo.story_player import DemoContext
 from mulin.project.django_setup import preload_slow_libraries
-from mulin.project.gc_tuning import reduce_garbage_collection as seldom_collecting
 
 BUILT_KEY = "demo:built"
 SEED, RESIDENTS = 1, 5000
@@ -220,7 +220,7 @@ def reduce_garbage_collection() -> Iterator[None]:
     """Run the garbage collector rarely, as each pass rescans the long-lived objects of a demo build."""
     gc.freeze()
     try:
-        with seldom_collecting():
+        with gc_tuning.reduce_garbage_collection():
             yield
     finally:
         gc.unfreeze()

@@ -24,11 +24,11 @@ from mulin.core.groups.models import GroupKind
 from mulin.core.notifications import private_notices
 from mulin.core.people.models import Person
 from mulin.core.records.days import to_local_date
+from mulin.project.demo.context import DemoContext
 from mulin.project.demo.portraits import render_portrait
 from mulin.project.demo.rounds import FIRST_ROUND, LAST_ROUND, ROUND_INTERVAL_DAYS, VisitScheduler
 from mulin.project.demo.schedule import YEAR, get_demo_date
 from mulin.project.demo.staff import WORKERS
-from mulin.project.demo.story_player import DemoContext
 
 PARTY, VOLUNTEERS = 100, 1000
 PILOT_COMMUNITIES = ("GH", "YX", "XZ")  # who began

@@ -10,12 +10,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 
-from mulin.apps.deliberation import actions as room
+from mulin.apps.deliberation import actions as deliberation
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.actions import SignInLine
 from mulin.core.meetings.rules import ChannelCount
 from mulin.core.records.days import start_of_day, to_local_date
+from mulin.project.demo.context import DemoContext, get_story_number
 from mulin.project.demo.meeting_seeder import (
     NEXT_MORNING,
     NOTICE_LOCATION,
@@ -24,7 +25,6 @@ from mulin.project.demo.meeting_seeder import (
     sample_adult_residents,
 )
 from mulin.project.demo.schedule import get_demo_date
-from mulin.project.demo.story_player import DemoContext, get_story_number
 from mulin.project.demo.units import OFFICE
 
 STORY, XZ = "stamp-journey", "XZ"
@@ -66,7 +66,7 @@ def _seed_members_talk(stage: DemoContext) -> Iterator[datetime]:
     yield (now := talk.begins)
     talk.open_meeting_session(now)
     yield (now := now + timedelta(minutes=7))
-    room.record_remark(number=talk.number, words=OPENING_REMARK, item=1, seat=seats[0], by=talk.by, now=now)
+    deliberation.record_remark(number=talk.number, words=OPENING_REMARK, item=1, seat=seats[0], by=talk.by, now=now)
     for seat, (side, gist) in zip(seats[1:], TALK_SPEECHES, strict=False):
         yield (now := now + timedelta(minutes=5))
         talk.record_speech(seat, side, gist, now)
@@ -109,29 +109,31 @@ def _seed_council_decision(stage: DemoContext, council: MeetingSeeder) -> Iterat
     council.open_meeting_session(now)
     yield (now := now + timedelta(minutes=10))
     with council.batch_writes(now):
-        motion = room.propose_motion(number=number, item=1, text=MOTION, mover=seats[0], by=by, now=now).uuid
-        room.second_motion(number=number, motion=motion, seat=seats[1], by=by, now=now)
+        motion = deliberation.propose_motion(number=number, item=1, text=MOTION, mover=seats[0], by=by, now=now).uuid
+        deliberation.second_motion(number=number, motion=motion, seat=seats[1], by=by, now=now)
     for seat, (side, gist) in zip(seats[2:], DEBATE, strict=False):
         yield (now := now + timedelta(minutes=6))
         council.record_speech(seat, side, gist, now)
     yield (now := now + timedelta(minutes=8))
     with council.batch_writes(now):
-        room.close_debate(number=number, motion=motion, by=by, now=now)
-        room.record_vote_count(number=number, motion=motion, counts=[ChannelCount("hand", 19, 1, 1)], by=by, now=now)
+        deliberation.close_debate(number=number, motion=motion, by=by, now=now)
+        deliberation.record_vote_count(
+            number=number, motion=motion, counts=[ChannelCount("hand", 19, 1, 1)], by=by, now=now
+        )
         council.record_item_outcome(1, "定了：建一处服务中心，列入明年的计划。材料哪天报、谁来报，写在决议里。", now)
         council.close_meeting(now + timedelta(minutes=2))
     stage.done += 2 * len(leaders) + 5
     yield (now := start_of_day(get_demo_date(stage.today, POSTED)) + timedelta(hours=10))
-    resolved = room.create_resolution(number=number, motion=motion, by=by, now=now)
+    resolved = deliberation.create_resolution(number=number, motion=motion, by=by, now=now)
     resolution = resolved.thread.number
     due = get_demo_date(stage.today, IN_FORCE + DAYS)
-    room.add_duty(number=resolution, owner=stage.cast.groups[OFFICE], what=DUTY_TEXT, due=due, by=by, now=now)
-    room.post_resolution(number=resolution, where=NOTICE_LOCATION, by=by, now=now)
+    deliberation.add_duty(number=resolution, owner=stage.cast.groups[OFFICE], what=DUTY_TEXT, due=due, by=by, now=now)
+    deliberation.post_resolution(number=resolution, where=NOTICE_LOCATION, by=by, now=now)
     council.post_drafted_minutes(now)
     yield (now := start_of_day(get_demo_date(stage.today, IN_FORCE)) + timedelta(hours=10))
-    room.put_resolution_in_force(number=resolution, by=by, now=now)
+    deliberation.put_resolution_in_force(number=resolution, by=by, now=now)
     yield (now := start_of_day(get_demo_date(stage.today, APPROVED)) + timedelta(hours=15))
     duty = resolved.duties.get().uuid
     text = "立项批了，批文和图纸贴在社区门口；招标的日子定了另贴。"
-    room.record_duty_done(number=resolution, duty=duty, text=text, by=by, now=now)
+    deliberation.record_duty_done(number=resolution, duty=duty, text=text, by=by, now=now)
     stage.done += 5

@@ -16,9 +16,9 @@ from mulin.apps.nearby.rules.siting import SitingQuestion
 from mulin.core.gate import ANONYMOUS
 from mulin.core.places.models import Facility
 from mulin.core.records.days import start_of_day, to_local_date
+from mulin.project.demo.context import DemoContext
 from mulin.project.demo.layout import compute_latitude_e7, compute_longitude_e7, interpolate_point
 from mulin.project.demo.schedule import get_demo_date
-from mulin.project.demo.story_player import DemoContext
 from mulin.project.demo.street_layout import list_north_gates
 
 DATA = Path(__file__).with_suffix(".toml")

@@ -15,7 +15,7 @@ from mulin.apps.collective.actions import assets, contracts, members, payouts, r
 from mulin.apps.collective.actions import books as bookkeeping
 from mulin.apps.collective.models import KINDS, OPENING, Asset, Books, Contract, Stake
 from mulin.apps.collective.rules import rent
-from mulin.apps.deliberation import actions as room
+from mulin.apps.deliberation import actions as deliberation
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import appoint_to_office
 from mulin.core.meetings import actions as meetings
@@ -26,9 +26,9 @@ from mulin.core.records import money
 from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
+from mulin.project.demo.context import DemoContext
 from mulin.project.demo.meeting_seeder import MeetingSeeder, sample_adult_residents
 from mulin.project.demo.pictures import get_demo_photo
-from mulin.project.demo.story_player import DemoContext
 
 Timeline = Iterator[datetime]
 OPENED, DELEGATES, WALL = 130, 21, "村务公开栏"
@@ -260,12 +260,12 @@ def _seed_rent_talk(stage: DemoContext, old: Contract) -> Iterator[datetime]:
 
 def _pass_resolution(sitting: MeetingSeeder, item: int, text: str, seats: list[Any], now: datetime) -> str:
     how: dict[str, Any] = {"number": sitting.number, "by": sitting.by, "now": now}
-    motion = room.propose_motion(item=item, text=text, mover=seats[0], **how).uuid
-    room.second_motion(motion=motion, seat=seats[1], **how)
-    room.close_debate(motion=motion, **how)
-    room.record_vote_count(motion=motion, counts=[ChannelCount("hand", len(seats) - 1, 1, 0)], **how)
+    motion = deliberation.propose_motion(item=item, text=text, mover=seats[0], **how).uuid
+    deliberation.second_motion(motion=motion, seat=seats[1], **how)
+    deliberation.close_debate(motion=motion, **how)
+    deliberation.record_vote_count(motion=motion, counts=[ChannelCount("hand", len(seats) - 1, 1, 0)], **how)
     sitting.record_item_outcome(item, f"通过：{text}", now)
-    return room.create_resolution(motion=motion, **how).thread.number
+    return deliberation.create_resolution(motion=motion, **how).thread.number
 
 
 def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
@@ -314,15 +314,15 @@ def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
     sitting.post_drafted_minutes(now)
     how = _build_secretary_kwargs(stage, "HT", now)
     for one, what in resolved.items():
-        room.add_duty(number=one, owner=stage.cast.groups["HT:committee"], what=what, due=starts_on, **how)
-        room.post_resolution(number=one, where=WALL, **how)
+        deliberation.add_duty(number=one, owner=stage.cast.groups["HT:committee"], what=what, due=starts_on, **how)
+        deliberation.post_resolution(number=one, where=WALL, **how)
     yield (now := _get_datetime_days_ago(stage, 45))
     how = _build_secretary_kwargs(stage, "HT", now)
-    duties = [(one, room.put_resolution_in_force(number=one, **how).duties.get().uuid) for one in resolved]
+    duties = [(one, deliberation.put_resolution_in_force(number=one, **how).duties.get().uuid) for one in resolved]
     contracts.sign_contract(contract=new, signed_on=pay_on, starts_on=starts_on, paper=_get_notice_photo(), **how)
     payouts.record_payout_payment(payout=plan, on=pay_on, **how)
     for one, duty in duties:
-        room.record_duty_done(number=one, duty=duty, text="办好了。", **how)
+        deliberation.record_duty_done(number=one, duty=duty, text="办好了。", **how)
 
 
 def seed_collective_assets(stage: DemoContext, communities: set[str]) -> Iterator[Timeline]:

@@ -11,9 +11,9 @@ from datetime import datetime, timedelta
 from mulin.apps.press.actions import branding, street_signs
 from mulin.apps.press.queries.street_signs import SignPosition
 from mulin.core.records.days import start_of_day
+from mulin.project.demo.context import DemoContext
 from mulin.project.demo.layout import compute_latitude_e7, compute_longitude_e7, interpolate_point
 from mulin.project.demo.schedule import get_demo_date
-from mulin.project.demo.story_player import DemoContext
 
 CHOSEN, SIGNS = 12, 26
 HUES_AND_MOTIFS = {

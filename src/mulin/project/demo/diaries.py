@@ -19,8 +19,8 @@ from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.records.days import ZONE
 from mulin.project.demo import stories
+from mulin.project.demo.context import DemoContext, build_story_form_token
 from mulin.project.demo.schedule import get_demo_date
-from mulin.project.demo.story_player import DemoContext, build_story_form_token
 
 WRITERS = ("GH", "YX")
 FOLDER = Path(__file__).parent / "everyday"

@@ -22,8 +22,8 @@ from mulin.core.places.models import Estate, Kind, Place
 from mulin.core.places.queries import get_community_path
 from mulin.core.records.days import start_of_day
 from mulin.core.records.indicator_definitions import shift_month
+from mulin.project.demo.context import DemoContext
 from mulin.project.demo.schedule import get_demo_date
-from mulin.project.demo.story_player import DemoContext
 
 Door = SurveyAnswer.Door
 BETTER, SAME = "GH", "YX"

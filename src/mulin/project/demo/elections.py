@@ -18,8 +18,8 @@ from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.writing import write_to_register
 from mulin.engines import tally
 from mulin.project.demo import names
+from mulin.project.demo.context import DemoContext
 from mulin.project.demo.meeting_seeder import NOTICE_LOCATION, MeetingSeeder
-from mulin.project.demo.story_player import DemoContext
 
 VILLAGE, COMMUNITY = "ZW", "GH"
 SPARE_BALLOTS = 10  # ballots, all at the first station

@@ -12,7 +12,7 @@ from mulin.apps.mediation import actions as mediation
 from mulin.core.groups.actions import add_group_member, appoint_to_office, create_group
 from mulin.core.groups.models import GroupKind
 from mulin.core.meetings.queries.electorate import list_adult_residents
-from mulin.project.demo.story_player import DemoContext
+from mulin.project.demo.context import DemoContext
 
 COMMITTEE = {"GH": ("闻秋实", "常守义", "宁小禾", "习长青", "晏如意", "居安"), "HT": ("莫知秋", "时有年")}
 SUPERVISORS = {"GH": ("严守正", "明镜", "简直清"), "HT": ("郑公道", "查仔细", "廉生")}

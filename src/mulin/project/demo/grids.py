@@ -12,7 +12,7 @@ from mulin.core.access.actions.saved_views import create_saved_view
 from mulin.core.people.facts import Condition, Selection
 from mulin.core.places.models import Grid, Kind, Place
 from mulin.core.places.normalization import build_natural_sort_key
-from mulin.project.demo.story_player import DemoContext
+from mulin.project.demo.context import DemoContext
 
 GRIDS, HOME = 3, "GH"
 VERY_OLD = Condition("age", ("80",))

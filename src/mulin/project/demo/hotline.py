@@ -9,9 +9,9 @@ from typing import NamedTuple
 from mulin.apps.voice.actions import evaluations, matters, tickets, unit_actions
 from mulin.apps.voice.actions.photos import Photo
 from mulin.core.records.days import end_of_day, start_of_day
+from mulin.project.demo.context import DemoContext
 from mulin.project.demo.pictures import get_demo_photo
 from mulin.project.demo.staff import CALLBACK
-from mulin.project.demo.story_player import DemoContext
 
 COMMUNITY, UNIT = "GH", "GH:property"
 HOUR, DAY = timedelta(hours=1), timedelta(days=1)

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from uuid import UUID
 
-from mulin.apps.deliberation import actions as room
+from mulin.apps.deliberation import actions as deliberation
 from mulin.apps.deliberation.queries import minutes
 from mulin.apps.deliberation.queries.meeting import load_meeting_record
 from mulin.core.gate import Viewer
@@ -21,10 +21,10 @@ from mulin.core.meetings.models import Attendance, Invitation
 from mulin.core.people.models import Person
 from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.models import Thread
+from mulin.project.demo.context import DemoContext
 from mulin.project.demo.pictures import get_demo_photo
 from mulin.project.demo.schedule import get_demo_date
 from mulin.project.demo.staff import get_representative_name
-from mulin.project.demo.story_player import DemoContext
 
 EVENING = timedelta(hours=19)
 NEXT_MORNING = timedelta(hours=14, minutes=20)  # after the beginning
@@ -160,7 +160,7 @@ class MeetingSeeder:
     ) -> None:
         """Record the gist of one attendee's speech on an agenda item."""
         seconds = min(118, 30 + 2 * len(gist))
-        room.record_speech(
+        deliberation.record_speech(
             number=self.number, item=item, seat=seat, side=side, seconds=seconds, gist=gist, by=self.by, now=now, at=at
         )
         self._count_actions()

@@ -10,8 +10,8 @@ from pathlib import Path
 from mulin.apps.press.actions import working_methods
 from mulin.apps.press.rules.working_methods import parse_method_card
 from mulin.core.records.days import start_of_day
+from mulin.project.demo.context import DemoContext
 from mulin.project.demo.schedule import get_demo_date
-from mulin.project.demo.story_player import DemoContext
 
 FILE = Path(__file__).with_suffix(".toml")
 AT = timedelta(minutes=640)

@@ -15,8 +15,8 @@ from mulin.core.places.geometry import Point
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict
 from mulin.core.records.days import start_of_day
+from mulin.project.demo.context import DemoContext
 from mulin.project.demo.staff import STEWARD
-from mulin.project.demo.story_player import DemoContext
 
 HOTLINE, REVOKED_KEY_NAME = "百果市民热线 · 小程序", "随手拍 · 试用"
 

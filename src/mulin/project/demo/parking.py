@@ -11,7 +11,7 @@ from datetime import datetime, timedelta
 from typing import NamedTuple
 from uuid import UUID
 
-from mulin.apps.deliberation import actions as room
+from mulin.apps.deliberation import actions as deliberation
 from mulin.apps.deliberation.models import Duty, Opinion
 from mulin.apps.voice.actions import evaluations, unit_actions
 from mulin.apps.voice.actions.photos import Photo
@@ -21,6 +21,7 @@ from mulin.core.meetings.rules import ChannelCount
 from mulin.core.records.days import start_of_day
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
+from mulin.project.demo.context import DemoContext, get_story_number
 from mulin.project.demo.meeting_seeder import (
     NEXT_MORNING,
     NOTICE_LOCATION,
@@ -32,7 +33,6 @@ from mulin.project.demo.pictures import get_demo_photo
 from mulin.project.demo.schedule import get_demo_date
 from mulin.project.demo.staff import CALLBACK
 from mulin.project.demo.stories import BadStory, Story
-from mulin.project.demo.story_player import DemoContext, get_story_number
 
 STORY, XZ = "estate-parking", "XZ"
 TALK, HEARING, FIRST, SECOND, POSTED, IN_FORCE, APPRAISAL = 109, 122, 130, 137, 138, 154, 177  # days of the year
@@ -176,7 +176,7 @@ def _seed_parking_hearing(stage: DemoContext, hearing: MeetingSeeder, matter: st
     given: list[tuple[Opinion, str, str]] = []
     for seat, (side, text, answer, reason) in zip(seats, OPINIONS, strict=False):
         yield (now := now + timedelta(minutes=5))
-        opinion = room.record_opinion(
+        opinion = deliberation.record_opinion(
             number=hearing.number, item=1, seat=seat, side=side, text=text, by=hearing.by, now=now
         )
         given.append((opinion, answer, reason))
@@ -187,7 +187,7 @@ def _seed_parking_hearing(stage: DemoContext, hearing: MeetingSeeder, matter: st
     yield (now := _get_demo_datetime(stage, HEARING + 2, 600))
     with hearing.batch_writes(now):
         for opinion, answer, reason in given:
-            room.answer_opinion(
+            deliberation.answer_opinion(
                 number=hearing.number, opinion=opinion.uuid, answer=answer, reason=reason, by=hearing.by, now=now
             )
         hearing.post_drafted_minutes(now)
@@ -232,8 +232,8 @@ def _seed_parking_council(stage: DemoContext, council: MeetingSeeder, matter: st
     council.open_meeting_session(council.begins)
     yield (now := council.begins + timedelta(minutes=9))
     with council.batch_writes(now):
-        room.close_debate(number=council.number, motion=motion, by=council.by, now=now)
-        room.record_vote_count(
+        deliberation.close_debate(number=council.number, motion=motion, by=council.by, now=now)
+        deliberation.record_vote_count(
             number=council.number, motion=motion, counts=[ChannelCount("hand", 13, 3, 1)], by=council.by, now=now
         )
         council.record_item_outcome(1, "表决通过。谁来办、哪天办完，写在决议里，张贴十五天。", now)
@@ -247,13 +247,13 @@ def _seed_motion_debate(
     """Move, second and debate the parking motion, close the debate and return the motion's UUID."""
     number, by, now = council.number, council.by, council.begins + timedelta(minutes=6)
     yield now
-    motion = room.propose_motion(number=number, item=1, text=MOTION, mover=seats[0], by=by, now=now).uuid
-    room.second_motion(number=number, motion=motion, seat=seats[1], by=by, now=now)
+    motion = deliberation.propose_motion(number=number, item=1, text=MOTION, mover=seats[0], by=by, now=now).uuid
+    deliberation.second_motion(number=number, motion=motion, seat=seats[1], by=by, now=now)
     for seat, (side, gist) in zip(seats[2:], DEBATE, strict=False):
         yield (now := now + timedelta(minutes=5))
         council.record_speech(seat, side, gist, now)
     yield (now := now + timedelta(minutes=4))
-    room.close_debate(number=number, motion=motion, by=by, now=now)
+    deliberation.close_debate(number=number, motion=motion, by=by, now=now)
     stage.done += 3
     return motion
 
@@ -261,7 +261,7 @@ def _seed_motion_debate(
 def _expect_quorum_refusal(council: MeetingSeeder, motion: UUID, now: datetime) -> None:
     """Try to count the vote without a quorum, and fail the build unless the refusal names 19:42."""
     try:
-        room.record_vote_count(
+        deliberation.record_vote_count(
             number=council.number, motion=motion, counts=[ChannelCount("hand", 12, 1, 0)], by=council.by, now=now
         )
     except Refusal as refusal:
@@ -277,15 +277,17 @@ def _seed_parking_resolution(
     """Record the resolution and its duties, post it for fifteen days, and put it in force."""
     by, groups = council.by, stage.cast.groups
     yield (now := _get_demo_datetime(stage, POSTED, 590))
-    row = room.create_resolution(number=council.number, motion=motion, by=by, now=now)
+    row = deliberation.create_resolution(number=council.number, motion=motion, by=by, now=now)
     number = row.thread.number
     for owed in DUTIES:
         due = get_demo_date(stage.today, IN_FORCE + owed.days)
-        room.add_duty(number=number, owner=groups[owed.unit], what=owed.what, due=due, matter=matter, by=by, now=now)
-    room.post_resolution(number=number, where=NOTICE_LOCATION, by=by, now=now)
+        deliberation.add_duty(
+            number=number, owner=groups[owed.unit], what=owed.what, due=due, matter=matter, by=by, now=now
+        )
+    deliberation.post_resolution(number=number, where=NOTICE_LOCATION, by=by, now=now)
     council.post_drafted_minutes(now)
     yield (now := _get_demo_datetime(stage, IN_FORCE, 570))
-    room.put_resolution_in_force(number=number, by=by, now=now)
+    deliberation.put_resolution_in_force(number=number, by=by, now=now)
     stage.done += 3 + len(DUTIES)
 
 
@@ -344,7 +346,7 @@ def _seed_appraisal_meeting(stage: DemoContext, story: Story, matter: str) -> It
 
 
 def _record_duty_appraisal(meeting: MeetingSeeder, seat: UUID, duty: Duty, solved: bool, now: datetime) -> None:  # noqa: FBT001
-    room.record_appraisal(
+    deliberation.record_appraisal(
         number=meeting.number,
         item=1,
         seat=seat,

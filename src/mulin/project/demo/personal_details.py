@@ -19,9 +19,9 @@ from mulin.core.people.actions.mark_kinds import approve_mark_kind, propose_mark
 from mulin.core.people.actions.marks import set_mark_checked
 from mulin.core.people.choices import HukouKind, Relation, Sex
 from mulin.core.people.models import IdentityNumber, Mark, MarkKind, Person
+from mulin.project.demo.context import DemoContext
 from mulin.project.demo.layout import COMMUNITIES
 from mulin.project.demo.names import MEN, MINORITY, WOMEN
-from mulin.project.demo.story_player import DemoContext
 
 DISTRICT, SHOWCASE_COMMUNITY = "990101", "GH"
 _FEMALE_NAME_CHARACTERS, _MALE_NAME_CHARACTERS = (Counter("".join(names.values())) for names in (WOMEN, MEN))

@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 
-from mulin.apps.deliberation import actions as room
+from mulin.apps.deliberation import actions as deliberation
 from mulin.apps.deliberation.queries.option_ballots import OptionBallotSummary
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.rules import ChannelCount
 from mulin.core.meetings.rules.statutory import POSTING_DAYS
 from mulin.core.parsing import amounts
 from mulin.core.records.days import to_local_date
+from mulin.project.demo.context import DemoContext
 from mulin.project.demo.meeting_seeder import (
     NEXT_MORNING,
     NOTICE_LOCATION,
@@ -19,7 +20,6 @@ from mulin.project.demo.meeting_seeder import (
     get_demo_evening,
     sample_adult_residents,
 )
-from mulin.project.demo.story_player import DemoContext
 
 DAY, MONEY = 300, 600_000
 TITLE = "六千元先办哪几样"
@@ -47,7 +47,7 @@ def seed_repair_budget_council(stage: DemoContext) -> Iterator[datetime]:
         held.open_meeting_session(now)
     yield (now := now + timedelta(minutes=25))
     with held.batch_writes(now):
-        room.set_spending_options(
+        deliberation.set_spending_options(
             number=number,
             item=1,
             money=MONEY,
@@ -57,27 +57,30 @@ def seed_repair_budget_council(stage: DemoContext) -> Iterator[datetime]:
             now=now,
         )
         text = OptionBallotSummary(
-            TITLE, room.record_option_ballots(number=number, item=1, text="\n".join(TICKED_BALLOTS), by=by, now=now)
+            TITLE,
+            deliberation.record_option_ballots(number=number, item=1, text="\n".join(TICKED_BALLOTS), by=by, now=now),
         ).motion
-        motion = room.propose_motion(number=number, item=1, text=text, mover=seats[0], by=by, now=now).uuid
-        room.second_motion(number=number, motion=motion, seat=seats[1], by=by, now=now)
-        room.close_debate(number=number, motion=motion, by=by, now=now)
-        room.record_vote_count(number=number, motion=motion, counts=[ChannelCount("hand", 8, 0, 1)], by=by, now=now)
+        motion = deliberation.propose_motion(number=number, item=1, text=text, mover=seats[0], by=by, now=now).uuid
+        deliberation.second_motion(number=number, motion=motion, seat=seats[1], by=by, now=now)
+        deliberation.close_debate(number=number, motion=motion, by=by, now=now)
+        deliberation.record_vote_count(
+            number=number, motion=motion, counts=[ChannelCount("hand", 8, 0, 1)], by=by, now=now
+        )
         held.record_item_outcome(1, text, now)
         held.close_meeting(now)
     yield (now := held.begins + NEXT_MORNING)
-    resolved = room.create_resolution(number=number, motion=motion, by=by, now=now)
+    resolved = deliberation.create_resolution(number=number, motion=motion, by=by, now=now)
     decision, owner = resolved.thread.number, stage.cast.groups["YX:committee"]
     due = to_local_date(now) + timedelta(days=30)
-    room.add_duty(number=decision, owner=owner, what="请师傅做完这几样，贴出发票", due=due, by=by, now=now)
-    room.post_resolution(number=decision, where=NOTICE_LOCATION, by=by, now=now)
+    deliberation.add_duty(number=decision, owner=owner, what="请师傅做完这几样，贴出发票", due=due, by=by, now=now)
+    deliberation.post_resolution(number=decision, where=NOTICE_LOCATION, by=by, now=now)
     held.post_drafted_minutes(now)
     yield (now := now + timedelta(days=4))
     held.sign_minutes(seats, now)
     yield (now := now + timedelta(days=POSTING_DAYS - 3))
-    room.put_resolution_in_force(number=decision, by=by, now=now)
+    deliberation.put_resolution_in_force(number=decision, by=by, now=now)
     yield (now := now + timedelta(days=10))
-    room.record_duty_done(
+    deliberation.record_duty_done(
         number=decision, duty=resolved.duties.get().uuid, text="都做好了，发票贴在公告栏。", by=by, now=now
     )
     stage.done += 13

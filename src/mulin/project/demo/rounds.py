@@ -19,9 +19,9 @@ from mulin.apps.care.rules.codes import NOT_MET, SLOTS, split_codes
 from mulin.core.gate import Viewer
 from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.refusals import Refusal
+from mulin.project.demo.context import DemoContext
 from mulin.project.demo.schedule import YEAR, get_demo_date
 from mulin.project.demo.staff import CALLBACK
-from mulin.project.demo.story_player import DemoContext
 
 ROUND_INTERVAL_DAYS, DAYS = 28, 3  # so no two visits of a pair are more than thirty days apart
 LAST_ROUND = YEAR - DAYS - 2  # its slips were typed in yesterday

@@ -13,7 +13,7 @@ from typing import Any
 from mulin.apps.sheets.actions import fills
 from mulin.apps.sheets.queries.fills import open_stored_fill
 from mulin.apps.sheets.queries.plan_builders import build_fill_plan
-from mulin.project.demo.story_player import DemoContext
+from mulin.project.demo.context import DemoContext
 
 ALLOWANCE = "80周岁以上老年人高龄津贴花名册"
 SIGNATURES = "负责人：                填表人：                联系电话："

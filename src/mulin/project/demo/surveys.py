@@ -21,8 +21,8 @@ from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Place
 from mulin.core.records.days import start_of_day
+from mulin.project.demo.context import DemoContext
 from mulin.project.demo.schedule import get_demo_date
-from mulin.project.demo.story_player import DemoContext
 
 Timeline = Iterator[datetime]
 Door = SurveyAnswer.Door

@@ -11,9 +11,9 @@ from typing import Any
 from uuid import UUID
 
 from mulin.core.records.writing import write_to_register
+from mulin.project.demo.context import DemoContext, get_story_number
 from mulin.project.demo.meeting_seeder import NEXT_MORNING, MeetingSeeder, get_demo_evening, sample_adult_residents
 from mulin.project.demo.stories import read_toml_file
-from mulin.project.demo.story_player import DemoContext, get_story_number
 
 FOLDER = Path(__file__).parent / "talks"
 POSTED, DOORS = timedelta(days=3, hours=2), timedelta(minutes=12)

@@ -15,9 +15,9 @@ from mulin.core.groups import actions as groups
 from mulin.core.people.models import Person
 from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.refusals import Refusal
+from mulin.project.demo.context import DemoContext
 from mulin.project.demo.rounds import FIRST_ROUND, ROUND_INTERVAL_DAYS
 from mulin.project.demo.schedule import YEAR, get_demo_date
-from mulin.project.demo.story_player import DemoContext
 
 Timeline = Iterator[datetime]
 HOUR = timedelta(hours=1)

@@ -7,8 +7,8 @@ from datetime import datetime, timedelta
 
 from mulin.core.meetings import actions as meetings
 from mulin.core.records.days import start_of_day
+from mulin.project.demo.context import DemoContext, get_story_number
 from mulin.project.demo.meeting_seeder import EVENING, MeetingSeeder, sample_adult_residents
-from mulin.project.demo.story_player import DemoContext, get_story_number
 
 NOTICE_PHOTO_CAPTION = "公告栏上新贴的开会通知"
 MEMBERS = 9  # six of them are enough

@@ -50,9 +50,10 @@ from mulin.project.demo import (
     timebank_year,
     upcoming_meetings,
 )
+from mulin.project.demo.context import DemoContext, build_story_form_token
 from mulin.project.demo.schedule import YEAR, get_demo_date
 from mulin.project.demo.stories import Story
-from mulin.project.demo.story_player import DemoContext, StoryPlayer, build_story_form_token
+from mulin.project.demo.story_player import StoryPlayer
 from mulin.project.tick import run_minute_tick
 
 EVERYDAY = Path(__file__).parent / "everyday"

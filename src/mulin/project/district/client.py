@@ -80,7 +80,7 @@ def _send_request(line: HTTPConnection, path: str, token: str, body: bytes | Non
 def request_street_api(address: str, token: str, path: str, sent: object = None) -> Any:
     """Call a path of a sub-district's API and return the parsed JSON; the request is a POST if `sent` is given.
 
-    `address` must have been normalised by `read_address`.
+    `address` must have been normalised by `parse_street_url`.
     """
     try:
         with closing(_build_http_connection(address)) as line:

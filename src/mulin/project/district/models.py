@@ -136,7 +136,7 @@ class Alarm(models.Model):
 
 
 class MethodCard(models.Model):
-    """A method card (a written-up way of working) that a sub-district published, in `method_file` format."""
+    """A method card (a written-up way of working) that a sub-district published, as a method file."""
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     street = models.ForeignKey(Street, on_delete=models.PROTECT, related_name="cards")

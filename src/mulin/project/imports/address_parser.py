@@ -89,8 +89,12 @@ def build_estate_key(name: str) -> str:
 def is_similar_estate_name(one: str, other: str) -> bool:
     """Return whether two estate keys differ only in their ending or in one insignificant character.
 
-    >>> is_similar_estate_name("桂花园", "桂花苑"), is_similar_estate_name("桂花园", "贵花园"), is_similar_estate_name("桂花园1期", "桂花园2期")
-    (True, True, False)
+    >>> is_similar_estate_name("桂花园", "桂花苑")
+    True
+    >>> is_similar_estate_name("桂花园", "贵花园")
+    True
+    >>> is_similar_estate_name("桂花园1期", "桂花园2期")
+    False
     """
     if _ENDING.sub("", one) == _ENDING.sub("", other):
         return True

@@ -16,7 +16,7 @@ from mulin.apps.collective.rules import measures, rent
 from mulin.core import parsing
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.refusals import Refusal, require
-from mulin.project.imports import collective_terms as words
+from mulin.project.imports import collective_terms
 from mulin.project.imports.collective_books import CollectiveImport, clean_cell_text, parse_optional_cell
 from mulin.project.imports.journal import ImportJournal
 from mulin.project.imports.plan import ImportPlan, ImportRow, ProgressCallback
@@ -84,7 +84,7 @@ class ContractsImport(CollectiveImport):
             one.state, row.values["ends_on"] = Contract.State.DROPPED, _("已经结束，不收租金")
 
     def _build_contract(self, row: ImportRow) -> Contract:
-        households = parse_optional_cell(row, "ground", False, words.is_household_contract)
+        households = parse_optional_cell(row, "ground", False, collective_terms.is_household_contract)
         if row.text("ground"):
             row.values["ground"] = Contract.Ground.HOUSEHOLDS if households else _("租赁")
         rise, years, rise_fen = parse_optional_cell(
@@ -108,8 +108,8 @@ class ContractsImport(CollectiveImport):
                 self.heads.get("yearly", ""),
                 row.text(format_unit_key("yearly")),
             ),
-            months=parse_optional_cell(row, "months", 12, words.parse_payment_interval),
-            found=parse_optional_cell(row, "found", "", words.parse_tenant_selection),
+            months=parse_optional_cell(row, "months", 12, collective_terms.parse_payment_interval),
+            found=parse_optional_cell(row, "found", "", collective_terms.parse_tenant_selection),
             rise=rise,
             rise_years=years,
             rise_fen=rise_fen,

@@ -16,7 +16,7 @@ from mulin.apps.collective.models import Asset, Books
 from mulin.core import parsing
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal, require
-from mulin.project.imports import collective_terms as words
+from mulin.project.imports import collective_terms
 from mulin.project.imports.collective_books import CollectiveImport, OwnerResolver, clean_cell_text, parse_optional_cell
 from mulin.project.imports.journal import ImportJournal
 from mulin.project.imports.place_index import PlaceIndex
@@ -76,7 +76,7 @@ def _is_quantity_not_area(draft: ImportDraft, line: SheetRow) -> bool:
     with suppress(Refusal):
         return (
             text == "1"
-            or words.parse_asset_kind(draft.get_row_text(line, "kind"), draft.get_row_text(line, "name"))
+            or collective_terms.parse_asset_kind(draft.get_row_text(line, "kind"), draft.get_row_text(line, "name"))
             not in _HAVE_AREA
         )
     return False
@@ -272,8 +272,8 @@ class AssetsImport(CollectiveImport):
             for code, most in (("code", 40), ("name", 80), ("where", 80), ("keeper", 40))
         }
         facts = said | {
-            "kind": parse_optional_cell(row, "kind", "", words.parse_asset_kind, row.text("name")),
-            "state": parse_optional_cell(row, "state", "", words.parse_asset_state),
+            "kind": parse_optional_cell(row, "kind", "", collective_terms.parse_asset_kind, row.text("name")),
+            "state": parse_optional_cell(row, "state", "", collective_terms.parse_asset_state),
             "area": parse_optional_cell(row, "area", None, _parse_area_hundredths, row.text(format_unit_key("area"))),
             "fen": parse_optional_cell(row, "fen", None, _parse_amount_in_fen, row.text(format_unit_key("fen"))),
         }

@@ -101,7 +101,8 @@ def _collect_units_from_text(text: str, code: str, measure: Measure, where: str,
 def _infer_unit_from_format(form: str, measure_name: str) -> str:
     r"""Infer the stored number's unit from a cell's number format, which may display it scaled down.
 
-    >>> [_infer_unit_from_format(form, "money") for form in ('0.00"万元"', '0!.0,"万"', '0\\.0000"万元"', '#,##0"元"', "0!.0,")]
+    >>> formats = ('0.00"万元"', '0!.0,"万"', '0\\.0000"万元"', '#,##0"元"', "0!.0,")
+    >>> [_infer_unit_from_format(form, "money") for form in formats]
     ['万元', '元', '元', '元', '元']
     """
     form = form.partition(";")[0]

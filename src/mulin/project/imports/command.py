@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 
 def add_list_import_parsers(commands: Any) -> None:
-    """Add a `mulin import` subcommand for each type of list, and `run_undo_import_command`."""
+    """Add a `mulin import` subcommand for each type of list, and `mulin import undo`."""
     kinds = {"places": "places", "people": "residents", "units": "units, committees, bureaus"}
     kinds["logins"] = "workers and their roles"
     kinds |= {"assets": "collective assets", "contracts": "earlier contracts", "stakes": "members and their stakes"}

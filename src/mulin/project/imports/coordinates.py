@@ -50,8 +50,10 @@ def parse_coordinates(lat: str, lon: str, coordinates: str) -> Point | None:
 def detect_coordinate_system(heads: tuple[str, ...]) -> str:
     """Return the coordinate system named in a list's headings, as in Mulin's own exports, or "".
 
-    >>> detect_coordinate_system(("名称", "纬度（WGS-84）", "经度（WGS-84）")), detect_coordinate_system(("名称", "纬度", "经度"))
-    ('wgs84', '')
+    >>> detect_coordinate_system(("名称", "纬度（WGS-84）", "经度（WGS-84）"))
+    'wgs84'
+    >>> detect_coordinate_system(("名称", "纬度", "经度"))
+    ''
     """
     heads = tuple(head for head in heads if HIDDEN_SUFFIX not in head)
     of_points = " ".join(head for head in heads if re.search("[经纬]度|坐标", head))

@@ -45,10 +45,20 @@ SHORTEST_TICKET, LONGEST_TICKET = 6, 60
 def normalize_ticket_number(number: str) -> str:
     """Normalise a ticket number that is stable across exports; return "" for a mere row number.
 
-    >>> normalize_ticket_number("2025110011"), normalize_ticket_number("GD-2025-00017"), normalize_ticket_number("17"), normalize_ticket_number("0000017")
-    ('2025110011', 'GD-2025-00017', '', '')
-    >>> normalize_ticket_number("2025110011.0"), normalize_ticket_number("2 025 110 011"), normalize_ticket_number("２０２５１１００１１")  # as programs save it again
-    ('2025110011', '2025110011', '2025110011')
+    >>> normalize_ticket_number("2025110011")
+    '2025110011'
+    >>> normalize_ticket_number("GD-2025-00017")
+    'GD-2025-00017'
+    >>> normalize_ticket_number("17")
+    ''
+    >>> normalize_ticket_number("0000017")
+    ''
+    >>> normalize_ticket_number("2025110011.0")  # as programs save it again
+    '2025110011'
+    >>> normalize_ticket_number("2 025 110 011")
+    '2025110011'
+    >>> normalize_ticket_number("２０２５１１００１１")
+    '2025110011'
     """
     number = normalize_for_comparison(number)
     if whole := _WHOLE.fullmatch(number):

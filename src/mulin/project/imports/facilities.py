@@ -23,8 +23,7 @@ from mulin.core.places.actions import clean_place_name
 from mulin.core.places.coordinates import CoordinateSystem
 from mulin.core.places.models import Facility, Need, Place, StepFree
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
-from mulin.core.places.opening_hours import OpeningHours
-from mulin.core.places.opening_hours import describe_opening_hours as hours_said
+from mulin.core.places.opening_hours import OpeningHours, describe_opening_hours
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import COMMUNITIES, get_community_path
 from mulin.core.records.days import to_local_date
@@ -200,7 +199,9 @@ class FacilitiesImport:
 
 def _merge_opening_hours(written: OpeningHours | None, before: str) -> str:
     """Return the imported opening hours, or the stored text if none are given or both mean the same."""
-    if written is None or (before and hours_said(parse_opening_hours(before)) == hours_said(written)):
+    if written is None or (
+        before and describe_opening_hours(parse_opening_hours(before)) == describe_opening_hours(written)
+    ):
         return before
     return written.text
 

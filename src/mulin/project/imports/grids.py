@@ -70,7 +70,7 @@ class GridAssignments:
         self._pending: tuple[str, str] | None = None
 
     def check(self, row: ImportRow, who: str, path: str, *, gone: bool) -> None:
-        """Refuse a second grid for one door; the row counts only after `accept_row_grid`, and not if the person has left."""
+        """Refuse a second grid for one door; a row counts after `accept_row_grid`, unless its person has left."""
         name, self._pending = row.text(GRID), None
         if not name or gone or path == get_community_path(path):
             return

@@ -12,7 +12,7 @@ from django.db import transaction
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.collective.policies import KEEPER_PERMISSION as KEEPS
+from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
@@ -141,7 +141,7 @@ IMPORT_TYPES = {
         ImportType(
             "assets",
             _("资产清单"),
-            KEEPS,
+            KEEPER_PERMISSION,
             ASSETS,
             collective_assets.AssetsImport,
             steps=(collective_assets.read_inventory_form,),
@@ -150,7 +150,7 @@ IMPORT_TYPES = {
         ImportType(
             "contracts",
             _("合同清单"),
-            KEEPS,
+            KEEPER_PERMISSION,
             CONTRACTS,
             collective.ContractsImport,
             steps=(collective.read_asset_names,),
@@ -158,7 +158,7 @@ IMPORT_TYPES = {
         ImportType(
             "stakes",
             _("成员名册"),
-            KEEPS,
+            KEEPER_PERMISSION,
             STAKES,
             collective_members.StakesImport,
             steps=(collective_members.apply_share_unit, collective_members.assign_row_households),

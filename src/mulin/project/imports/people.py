@@ -14,7 +14,7 @@ from django.utils.translation import ngettext
 from mulin.core import parsing
 from mulin.core.gate import Viewer
 from mulin.core.people import phone as phones
-from mulin.core.people.actions import ImportedPerson as Listed
+from mulin.core.people.actions import ImportedPerson as PersonToRegister
 from mulin.core.people.actions import bulk_register_people, record_departure
 from mulin.core.people.actions.imported_facts import save_imported_facts
 from mulin.core.people.match_rows import (
@@ -318,8 +318,8 @@ def _require_unambiguous_entrance(home: ResolvedHome, residents: ResidentIndex) 
         raise Wrong("door", said % {"door": home.place.title})
 
 
-def _build_registration_row(row: _PendingResident, doors: dict[str, Place]) -> Listed:
-    return Listed(
+def _build_registration_row(row: _PendingResident, doors: dict[str, Place]) -> PersonToRegister:
+    return PersonToRegister(
         name=row.said.name if row.known is None or row.known.name != row.said.said.name else "",
         place=doors[row.home.path] if row.home.door is not None else row.home.place,
         phone=row.said.phone,

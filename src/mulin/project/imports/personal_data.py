@@ -55,7 +55,7 @@ def _list_erasure_effects(person: Person) -> Iterator[ErasureOutcome]:
     try:
         listed = any(_is_person_in_upload(person, staged) for staged in list_pending_uploads())
     except StorageUnavailable:
-        listed = True  # every upload will go, see `_forget`
+        listed = True  # every upload will go, see `_erase_uploads_naming_person`
     yield ErasureOutcome(rows=listed)
 
 

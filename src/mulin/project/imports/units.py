@@ -35,11 +35,18 @@ from mulin.project.spreadsheet.fields import UNITS, Mapped
 _KINDS = {build_name_key(text): kind for kind in GroupKind for text in (kind.value, str(kind.label))} | {
     build_name_key(text): kind
     for text, kind in {
-        "居委会": GroupKind.COMMITTEE, "村委会": GroupKind.COMMITTEE, "支部": GroupKind.BRANCH, "志愿队": GroupKind.TEAM,
-        "物业公司": GroupKind.PROPERTY, "单位": GroupKind.UNIT, "企业": GroupKind.UNIT, "公司": GroupKind.UNIT, "科室": GroupKind.BUREAU,
+        "居委会": GroupKind.COMMITTEE,
+        "村委会": GroupKind.COMMITTEE,
+        "支部": GroupKind.BRANCH,
+        "志愿队": GroupKind.TEAM,
+        "物业公司": GroupKind.PROPERTY,
+        "单位": GroupKind.UNIT,
+        "企业": GroupKind.UNIT,
+        "公司": GroupKind.UNIT,
+        "科室": GroupKind.BUREAU,
         "街道办": GroupKind.OFFICE,
     }.items()
-}  # fmt: skip
+}
 _YES, _NO = {"是", "y", "yes", "1", "true", "承接"}, {"否", "n", "no", "0", "false", "不承接"}
 
 

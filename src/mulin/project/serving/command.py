@@ -19,7 +19,7 @@ DEFAULT_BIND = "127.0.0.1:8000"
 
 
 def add_serving_parsers(commands: Any) -> None:
-    """Add the `run_serve_command` and `run_work_command` subcommands."""
+    """Add the `serve` and `work` subcommands."""
     one: argparse.ArgumentParser = commands.add_parser("serve", help="run it: the web server and the worker")
     one.add_argument(
         "--bind", default="", metavar="HOST:PORT", help=f"or unix:/path; else MULIN_BIND, or {DEFAULT_BIND}"

@@ -51,8 +51,8 @@ class SheetSource:
 def format_column_letters(column: int) -> str:
     """Return a column's spreadsheet name, such as A or AA, from its zero-based index.
 
-    >>> format_column_letters(0), format_column_letters(25), format_column_letters(26), format_column_letters(701), format_column_letters(702)
-    ('A', 'Z', 'AA', 'ZZ', 'AAA')
+    >>> [format_column_letters(index) for index in (0, 25, 26, 701, 702)]
+    ['A', 'Z', 'AA', 'ZZ', 'AAA']
     """
     name, column = "", column + 1
     while column:

@@ -1,8 +1,8 @@
 """Newspaper layout: stories are measured, fitted to pages and typeset, all from data.
 
-`fit_stories_to_pages` decides which piece stands where, `fit_to_fewest_pages` on how many pages and in what print; `render_issue_pdf` sets what was decided.
-Lines are broken here and not by the typesetter, so the height of every piece at every width is known exactly before
-anything is compiled.
+`fit_stories_to_pages` decides which piece stands where, `fit_to_fewest_pages` on how many pages and in what print;
+`render_issue_pdf` sets what was decided. Lines are broken here and not by the typesetter, so the height of every piece
+at every width is known exactly before anything is compiled.
 """
 
 from mulin.engines.typeset.newspaper.copyfit import LineBlock, break_into_lines, split_after_lines

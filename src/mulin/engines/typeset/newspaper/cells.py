@@ -23,7 +23,7 @@ from mulin.engines.typeset.newspaper.story import Story
 from mulin.engines.typeset.newspaper.table import Table, WrappedTable, wrap_table
 
 CostsByHeight = npt.NDArray[np.int64]
-"""By height in rows; `NEVER` where it cannot be."""
+"""By height in rows; `IMPOSSIBLE_COST` where it cannot be."""
 
 IMPOSSIBLE_COST: Final = 10**9
 GAP: Final = 1  # the row between two pieces

@@ -44,7 +44,7 @@ def render_issue_pdf(paper: Newspaper, layout: Layout, *, book: FontBook | None 
     paper
         What stands at the head of the pages.
     layout
-        From `fit`.
+        From `fit_stories_to_pages`.
     book
         The faces it was fitted with.
 
