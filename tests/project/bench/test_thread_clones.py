@@ -9,4 +9,4 @@ from mulin.project.bench.pages.thread_clones import PayloadRewriter
 
 def test_ids_are_replaced_where_they_are_keys() -> None:
     words = PayloadRewriter(timedelta(days=1), names={"old": "new"})
-    assert words.of({"days": {"old": "2027-01-02"}}) == {"days": {"new": "2027-01-03"}}
+    assert words.rewrite_value({"days": {"old": "2027-01-02"}}) == {"days": {"new": "2027-01-03"}}

@@ -76,9 +76,9 @@ def palette(hue: int) -> Palette:
 
     Examples
     --------
-    >>> from mulin.engines.identity.colour import written
+    >>> from mulin.engines.identity.colour import format_hex_colour
     >>> green = palette(178)
-    >>> written(green.main), compute_contrast(green.main, green.tint) >= 7, palette(538) == green
+    >>> format_hex_colour(green.main), compute_contrast(green.main, green.tint) >= 7, palette(538) == green
     ('#00574a', True, True)
 
     """

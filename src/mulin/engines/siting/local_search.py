@@ -111,8 +111,8 @@ def compute_swap_savings(problem: MedianProblem, chosen: Ints) -> Ints:
 
     Examples
     --------
-    >>> from mulin.engines.siting.problem import problem
-    >>> compute_swap_savings(problem([[0, 9], [9, 0], [9, 0]], 1), np.array([0]))[0, 1].item()
+    >>> from mulin.engines.siting.problem import build_median_problem
+    >>> compute_swap_savings(build_median_problem([[0, 9], [9, 0], [9, 0]], 1), np.array([0]))[0, 1].item()
     9
 
     """

@@ -67,8 +67,11 @@ def build_search_excerpt(text: str, words: Sequence[str], around: int = EXCERPT_
 
     Examples
     --------
-    >>> build_search_excerpt("路灯坏了", ("灯",))
-    [Piece(text='路', found=False), Piece(text='灯', found=True), Piece(text='坏了', found=False)]
+    >>> for part in build_search_excerpt("路灯坏了", ("灯",)):
+    ...     print(part)
+    ExcerptPart(text='路', found=False)
+    ExcerptPart(text='灯', found=True)
+    ExcerptPart(text='坏了', found=False)
     >>> "".join(piece.text for piece in build_search_excerpt("一" * 100 + "灯" + "二" * 100, ("灯",), around=6))
     '…一灯二二二二…'
 

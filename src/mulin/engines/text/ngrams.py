@@ -137,7 +137,7 @@ class Vocabulary:
         Examples
         --------
         >>> words = Vocabulary.learn(["路灯坏", "路灯亮"], [1], least=2)
-        >>> words.matrix(["灯灯", "亮"]).toarray().round(2).tolist()
+        >>> words.build_count_matrix(["灯灯", "亮"]).toarray().round(2).tolist()
         [[1.690000057220459, 0.0], [0.0, 0.0]]
 
         """

@@ -60,7 +60,7 @@ def validate_text(field: str, text: str, most: int = 120, *, needed: bool = True
     >>> validate_text("姓名", "")
     Traceback (most recent call last):
     ...
-    mulin.engines.typeset.piece.BadSheet: 姓名：不能空着。
+    mulin.engines.typeset.document.BadSheet: 姓名：不能空着。
 
     """
     if not isinstance(text, str):

@@ -50,7 +50,7 @@ class TextSanitizer:
     Examples
     --------
     >>> ink = TextSanitizer(FontBook.of_machine(), room=24)
-    >>> ink.ready("王" + chr(0xE000) + chr(0x202E) + "#import")
+    >>> ink.make_printable("王" + chr(0xE000) + chr(0x202E) + "#import")
     '王〔U+E000〕#import'
     >>> ink.missing
     ('U+E000',)

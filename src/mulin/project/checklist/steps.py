@@ -198,7 +198,7 @@ def find_last_backup_time() -> datetime | None:
 
 def _check_backup() -> SetupStep:
     made = find_last_backup_time()
-    # The service makes one as soon as it starts, which holds nothing of hers yet.
+    # The service makes one as soon as it starts, before any resident has been entered.
     first = Person.objects.aggregate(at=Min("added_at"))["at"]
     is_filled = made is not None and first is not None and made >= first.replace(microsecond=0)
     last = Job.objects.filter(kind=BACKUP).order_by("-pk").values_list("state", flat=True).first()

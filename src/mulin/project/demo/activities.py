@@ -164,7 +164,7 @@ class ActivitySeeder:
         came = list(row.sign_ups.filter(state=SignUp.State.IN).order_by("pk"))[1:]
         attendance.record_attendance(order=1, came=came, signed=True, **self.build_action_kwargs(row, now))
 
-    def telephone(self) -> Timeline:
+    def seed_smartphone_course(self) -> Timeline:
         """Seed three terms of an oversubscribed smartphone course.
 
         Residents who lose a draw apply again next term. The last draw took place last night.
@@ -283,7 +283,7 @@ def seed_activities(stage: DemoContext, communities: set[str]) -> Iterator[Timel
             yield there.seed_running_course(ActivityDescription(title, text), ahead, hour)
     if HOME not in communities or len((here := ActivitySeeder(stage)).old) < MIN_OLDER_RESIDENTS:
         return
-    yield here.telephone()
+    yield here.seed_smartphone_course()
     fraud = ActivityDescription("骗子是怎么说话的", "片警讲本街道遇到过的骗法，大家一起练怎么挂电话。")
     yield here.seed_course(fraud, 280, 2, 20, here.old[5:21], hour=14)
     pills = ActivityDescription("血压和吃药", "社区医院的医生来讲。把家里正在吃的药带来，一盒一盒看。")

@@ -77,7 +77,7 @@ class ArticleSeeder:
                 stage.cast.get_office_member(0),
             )
 
-    def said(self, **changed: str) -> ArticleContent:
+    def build_content(self, **changed: str) -> ArticleContent:
         """Build the article's `ArticleContent` from its TOML row, with optional overrides."""
         raw = {**self.raw, **changed}
         until = raw.get("until")
@@ -119,7 +119,7 @@ class ArticleSeeder:
         now, step = start_of_day(self.day) - timedelta(days=1) + WRITTEN, self.raw.get("step", "")
         yield now
         right, wrong = self.raw.get("before", ("", ""))
-        first = self.said(text=self.raw["text"].replace(right, wrong)) if right else self.said()
+        first = self.build_content(text=self.raw["text"].replace(right, wrong)) if right else self.build_content()
         article = articles.create_article(said=first, place=self.place, by=self.writer, now=now)
         self._add_photos(article, now)
         article_review.submit_article_for_review(uuid=article.uuid, by=self.writer, now=now)
@@ -141,7 +141,7 @@ class ArticleSeeder:
         if "correction" in raw:
             yield now
             articles.correct_article(
-                uuid=article.uuid, said=self.said(), correction=raw["correction"], based_on=1, by=by, now=now
+                uuid=article.uuid, said=self.build_content(), correction=raw["correction"], based_on=1, by=by, now=now
             )
             article_review.confirm_published_article(
                 uuid=article.uuid, by=self.stage.cast.get_office_member(2), now=now

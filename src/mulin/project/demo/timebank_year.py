@@ -74,7 +74,7 @@ class TimebankSeeder:
         self.stage.done += 1
         return claims.approve_help(row=row, by=self.get_staff_member(1), now=now)
 
-    def live(self) -> Timeline:
+    def seed_regular_help(self) -> Timeline:
         """Seed help about every two months, from planning to credit, leaving the last claims unapproved."""
         first, every = (FIRST + 2 * self.turn * EVERY + 1, 4 * EVERY) if self.turn else (FIRST, EVERY)
         for turn, day in enumerate(range(first, YEAR + 3, every)):
@@ -92,7 +92,7 @@ class TimebankSeeder:
                 yield begun + 21 * HOUR
                 claims.review_held_help(row=row, right=True, by=self.get_staff_member(2), now=begun + 21 * HOUR)
 
-    def back(self) -> Timeline:
+    def seed_returned_help(self) -> Timeline:
         """Seed help from the recipient to one of the helpers, which is held for a second review."""
         for day, looked in ((220, True), (YEAR - 4, False)):
             begun = start_of_day(get_demo_date(self.stage.today, day)) + 9 * HOUR
@@ -241,8 +241,8 @@ def seed_timebank(stage: DemoContext) -> Iterator[Timeline]:
             if known == name and home.startswith(f"{community} ") and str(person.uuid) == viewer.person
         )
         some = TimebankSeeder(stage, community, served)
-        yield some.live()
-        yield some.back()
+        yield some.seed_regular_help()
+        yield some.seed_returned_help()
         yield some.seed_request_and_offer()
         yield some.seed_hour_spending()
         if before is not None:
@@ -261,7 +261,7 @@ def seed_timebank(stage: DemoContext) -> Iterator[Timeline]:
             for turn, person in enumerate(old[:EXTRA_RECIPIENTS], start=1)
         ]
         for one in others:
-            yield one.live()
+            yield one.seed_regular_help()
         helpers = {person.pk: person for one in (some, *others) for person in one.helpers}
         yield seed_volunteer_team(stage, some, [*helpers.values()])
         if community == "GH":

@@ -26,7 +26,7 @@ def _require_valid(condition: object) -> None:
 def conform_to_schema(value: Any, schema: Mapping[str, Any]) -> Any:
     """Validate a value against a schema, dropping unknown fields so that a newer sender may add some.
 
-    >>> conform_to_schema({"n": 3, "added_later": 1.5}, shapes.build_object_schema(n=shapes.COUNT))
+    >>> conform_to_schema({"n": 3, "added_later": 1.5}, api_schemas.build_object_schema(n=api_schemas.COUNT))
     {'n': 3}
     """
     if "anyOf" in schema:

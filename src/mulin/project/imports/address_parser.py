@@ -43,9 +43,9 @@ def parse_home_address(text: str, above: Sequence[str]) -> ParsedHome | None:
     """Parse an address into its parts, stripping the sub-district and community names given in `above`.
 
     >>> parse_home_address("桂花社区桂花园3幢2单元201室", ["百果街道", "桂花社区"])
-    ListedHome(estate='桂花园', number='3', word='幢', house='', unit='2', door='201')
+    ParsedHome(estate='桂花园', number='3', word='幢', house='', unit='2', door='201')
     >>> parse_home_address("人民路12号", ["百果街道", "桂花社区"])
-    ListedHome(estate='', number='', word='', house='人民路', unit='', door='12')
+    ParsedHome(estate='', number='', word='', house='人民路', unit='', door='12')
     """
     rest = _ABOVE.sub("", normalize_input(text))
     for name in above:

@@ -61,7 +61,7 @@ class ColumnMappingForm(forms.Form):
             taken[column] = code
         return data
 
-    def mapped(self) -> dict[str, int]:
+    def get_column_mapping(self) -> dict[str, int]:
         """Return the chosen column index of each field."""
         return {code: int(value) for code, value in self.cleaned_data.items() if code != "whose" and value}
 
@@ -69,7 +69,7 @@ class ColumnMappingForm(forms.Form):
         """Return the query parameters of the preview page for this column mapping."""
         return {"mapped": "1", **{name: self.data[name] for name in self.fields if self.data.get(name)}}
 
-    def community(self) -> Place | None:
+    def get_default_community(self) -> Place | None:
         """Return the community chosen for rows that name none."""
         place: Place | None = self.cleaned_data.get("whose")
         return place

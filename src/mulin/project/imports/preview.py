@@ -111,7 +111,7 @@ def _preview_or_store_sheet(
         if _needs_preview_again(request, draft):
             return redirect(f"{request.path}?{urlencode(form.as_query())}")
         if not draft.open_questions:
-            chosen = last.with_latest_choices(sheet.head, form.mapped(), draft)
+            chosen = last.with_latest_choices(sheet.head, form.get_column_mapping(), draft)
             _save_choices_with_upload(upload, sheet, draft)
             if len(draft.sheet.lines) > MAX_INLINE_ROWS or kind.partly:
                 return _queue_import_job(request, upload, form, draft)
@@ -168,9 +168,9 @@ def _apply_posted_answers(
         prepare_import_draft,
         IMPORT_TYPES[upload.kind],
         sheet,
-        form.mapped(),
+        form.get_column_mapping(),
         by=request.viewer,
-        community=form.community(),
+        community=form.get_default_community(),
         remembered=last.answers,
     )
     given = upload.answers
@@ -324,7 +324,7 @@ def _queue_import_job(
     request: Request, upload: staging.StagedUpload, form: ColumnMappingForm, draft: ImportDraft
 ) -> HttpResponse:
     """Queue a long list for import in the background; a double submission creates only one job."""
-    now, place = timezone.now(), form.community()
+    now, place = timezone.now(), form.get_default_community()
     pressed = "".join(sign for sign in request.POST.get("key", "")[:32] if sign.isascii() and sign.isalnum())
     with transaction.atomic():
         job = jobs.enqueue_job(
@@ -336,7 +336,7 @@ def _queue_import_job(
                 "upload": upload.uuid,
                 "list": upload.kind,
                 "rows": len(draft.sheet.lines),
-                "columns": form.mapped(),
+                "columns": form.get_column_mapping(),
                 "whose": place.path if place else "",
             },
         )

@@ -41,7 +41,7 @@ def compare_names_by_number(listed: Mapping[str, str], stored: Mapping[str, str]
     """Compare a list's names with the stored names under the same row numbers.
 
     >>> compare_names_by_number({"1": "甲", "2": "丙", "3": "丁"}, {"1": "甲", "2": "乙"})
-    Agreement(same=1, different=1)
+    NameAgreement(same=1, different=1)
     """
     same = [name == stored[number] for number, name in listed.items() if number in stored]
     return NameAgreement(sum(same), len(same) - sum(same))

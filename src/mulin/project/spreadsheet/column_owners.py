@@ -97,7 +97,7 @@ class NameColumns:
     >>> people = NameColumns(heads, heads)
     >>> people.roles
     {0: '户主', 2: '成员', 5: '配偶'}
-    >>> [people.find_owner(column, "", subject=2).name for column in (1, 4, 6)]
+    >>> [people.classify_column_owner(column, "", subject=2).name for column in (1, 4, 6)]
     ['EARLIER', 'OWN', 'UNSURE']
     """
 

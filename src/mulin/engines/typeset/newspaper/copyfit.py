@@ -163,7 +163,7 @@ def split_after_lines(runs: Sequence[LineBlock], most: int) -> tuple[tuple[LineB
     >>> text = [LineBlock("text", ("一", "二", "三")), LineBlock("head", ("题",)), LineBlock("text", ("四",))]
     >>> first, rest = split_after_lines(text, 2)
     >>> first, rest[0].lines
-    ((Run(kind='text', lines=('一', '二'), opens=True, closes=False),), ('三',))
+    ((LineBlock(kind='text', lines=('一', '二'), opens=True, closes=False),), ('三',))
     >>> [run.kind for run in split_after_lines(text, 4)[1]]
     ['head', 'text']
 

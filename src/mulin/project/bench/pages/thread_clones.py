@@ -120,23 +120,26 @@ class PayloadRewriter:
     macs: dict[str, str] = field(default_factory=dict)
 
     @singledispatchmethod
-    def of(self, value: Any) -> Any:
+    def rewrite_value(self, value: Any) -> Any:
         """Return a payload value with its identifiers replaced and its dates shifted for the clone."""
         return value
 
-    @of.register
-    def _(self, value: dict) -> dict[str, Any]:  # type: ignore[type-arg]
+    @rewrite_value.register
+    def _rewrite_dict(self, value: dict) -> dict[str, Any]:  # type: ignore[type-arg]
         if "sealed" in value:
             name = self.names[value["sealed"]]
             return {**value, "sealed": name, "mac": self.macs[name]}
-        return {self.of(key): part if key == "class_from" else self.of(part) for key, part in value.items()}
+        return {
+            self.rewrite_value(key): part if key == "class_from" else self.rewrite_value(part)
+            for key, part in value.items()
+        }
 
-    @of.register
-    def _(self, value: list) -> list[Any]:  # type: ignore[type-arg]
-        return [self.of(part) for part in value]
+    @rewrite_value.register
+    def _rewrite_list(self, value: list) -> list[Any]:  # type: ignore[type-arg]
+        return [self.rewrite_value(part) for part in value]
 
-    @of.register
-    def _(self, value: str) -> str:
+    @rewrite_value.register
+    def _rewrite_str(self, value: str) -> str:
         if value in self.names:
             return self.names[value]
         if DAY.fullmatch(value):
@@ -262,7 +265,7 @@ def clone_thread(
             entry.actor,
             words.names.get(entry.on_behalf_of, entry.on_behalf_of),
             entry.at + shift,
-            words.of(json.loads(entry.payload)),
+            words.rewrite_value(json.loads(entry.payload)),
         )
         batch.lines.append((threads[entry.thread_id], line))
 
