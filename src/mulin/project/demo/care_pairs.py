@@ -177,14 +177,14 @@ class PairingSeeder(VisitScheduler):
         """Return the people who will help and the people who will be helped."""
         spare = (
             kind == "party" and self.community == PILOT_COMMUNITIES[0]
-        )  # one more than there are old people: she leaves in May
+        )  # one more than there are old people: one helper leaves in May
         cards = {viewer.person for (home, _name), viewer in self.stage.cards.items() if home == self.community}
-        self.free.sort(key=lambda row: str(row.uuid) not in cards)  # who holds a card sees it on her own page
+        self.free.sort(key=lambda row: str(row.uuid) not in cards)  # card holders first: they can see their pair online
         helpers = self._take_people_by_age(self.wanted[kind] + spare, lambda age: age in ABLE)
         wanted = len(helpers) - spare
         if kind == "party":
             homes = self._take_people_by_age(wanted, lambda age: age >= OLD, lambda age: age >= RETIRED)
-            both = [row for row in helpers if str(row.uuid) in cards]  # gives and gets, and sees both on her own page
+            both = [row for row in helpers if str(row.uuid) in cards]  # a card holder both helps and is helped
             homes[: len(both)] = both
         else:
             homes = self._take_people_by_age(

@@ -25,7 +25,7 @@ VILLAGE, COMMUNITY = "ZW", "GH"
 SPARE_BALLOTS = 10  # ballots, all at the first station
 LATE_REPRESENTATIVES = 3  # representatives whom the visitor signs in
 FEWEST_DOORS = 24  # a demo with few residents has too few people for candidates, tables and boxes
-# The post, whether it is a woman, the speech, the promise and its days, and how many of a hundred voters like her.
+# The post, whether the candidate is a woman, the speech, the promise and its days, and the support in percent.
 CandidateSpec = tuple[str, bool, str, str, int, int]
 VILLAGE_CANDIDATES: Sequence[CandidateSpec] = (
     ("head", False, "路和渠是村里的两条腿，先把这两样弄好。", "把东头到竹园的机耕路铺上碎石", 90, 64),

@@ -65,7 +65,7 @@ def _set_household_details(home: Sequence[Person], kind: str, today: date, chanc
     for person in home:
         person.sex = _guess_sex(person.name)
     for person, age in zip(home, ages, strict=True):
-        # Who is about 18 may have been entered as a voter by her year alone.
+        # A resident of about 18 may have been entered as a voter by birth year alone.
         if person.birth_year and age not in {0, 17, 18, 19} and chance.random() < 0.97:
             person.birth_date = date(person.birth_year, 1, 1) + timedelta(days=chance.randrange(365))
         person.relation = _choose_relation_to_head(person, home, today.year)

@@ -115,7 +115,7 @@ class _CareImport(ABC):
     def _plan_care_row(self, row: ImportRow) -> str:
         if not row.text(ENDED):
             return self._take(row)
-        for code in row.faults.keys() - {one.code for one in PEOPLE}:  # only who she is matters now
+        for code in row.faults.keys() - {one.code for one in PEOPLE}:  # only the person's identity matters now
             del row.faults[code]
         person = self._find_row_resident(row)
         if person is None or not self._is_current(person):

@@ -122,7 +122,7 @@ def _parse_unregistered_address(
     home = parse_home_address(text, [atlas.by_path[atlas.get_parent_path(community.path)].name, community.name])
     if home is None or len(home.estate + home.house) > LONGEST_ESTATE or len(home.unit + home.door) >= LONGEST_CODE:
         return None, None
-    if len(houses) > 1 and not (home.estate or home.house):  # the check asks her to name the estate
+    if len(houses) > 1 and not (home.estate or home.house):  # validation asks the user to name the estate
         return None, None
     is_bare_number = home.house == community.name
     if is_bare_number and (community.kind != Kind.VILLAGE or "building" in draft.mapped or draft.sheet.divided):

@@ -182,7 +182,7 @@ class PeopleImport:
         leaving = self._read_departure(row)
         further.require_unique_number(row)
         answer = match_resident_by_number(residents, further, row, said, gone=leaving is not None)
-        if answer.why is MatchDoubt.UNASKED and answer.ask[0].pk in self._taken:  # that one has her own row
+        if answer.why is MatchDoubt.UNASKED and answer.ask[0].pk in self._taken:  # that person has another row
             answer = MatchResult()
         known = answer.person
         if (known and known.pk in self._taken) or (
@@ -256,11 +256,11 @@ class PeopleImport:
             if not news:
                 return "same"
             self._reader.require_edit_at(record.path)
-            # The row may have found her by a merged record, whose door and telephone must not replace hers.
+            # The row may have matched a merged duplicate, whose door and phone must not replace the survivor's.
             home = ResolvedHome(self._reader.atlas.by_path[record.path])
             self._rows.append(_PendingResident(ImportedPerson("", home), home, record, news=news))
             return "changed"
-        self._reader.require_edit_at(record.path)  # she may have a second home here
+        self._reader.require_edit_at(record.path)  # the resident may have a second home here
         known = record
         self._note_resident_changes(row, someone, home, known, residents.get_display_name(known))
         self._rows.append(_PendingResident(someone, home, known, news=news))

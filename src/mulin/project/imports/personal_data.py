@@ -65,8 +65,8 @@ def _erase_uploads_naming_person(person: Person, by: Viewer, now: datetime) -> E
         gone = [staged for staged in list_pending_uploads() if _is_person_in_upload(person, staged)]
         for staged in gone:
             staging.delete_staged_upload(staged.uuid)
-        staging.delete_orphaned_upload_files(before=now)  # nobody can ask for them any more, and she may stand in one
-    except StorageUnavailable:  # her name will be gone when the store is back, so all earlier uploads go then
+        staging.delete_orphaned_upload_files(before=now)  # they are unreachable and may name the person
+    except StorageUnavailable:  # the name will be erased by the time the store is back, so all earlier uploads go
         jobs.enqueue_job(DROP_EARLIER, by=SYSTEM, now=now)
         return ErasureResult(0)
     return ErasureResult(len(gone))

@@ -155,7 +155,7 @@ def _remove_created_batch(made: Made, by: Viewer, now: datetime) -> None:
 DOORS_OF_RESIDENT_IMPORT = (
     "places.Place",
     "people",
-)  # made on the way for residents; where one stays, so does her door
+)  # made on the way for residents; a resident who stays keeps the door
 # these say themselves whether something was built on them
 SELF_CHECKING_MODELS = {
     "voice.Voice",

@@ -24,7 +24,7 @@ from mulin.project.imports.lists import IMPORT_TYPES, ImportType, with_coordinat
 from mulin.project.imports.plan import RowProblem
 from mulin.project.spreadsheet import MOST_BYTES, BadTable, WhichSheet, read_spreadsheet
 
-ADMIN_PERMISSION = "access.manage"  # sets the street up, so she is told which role brings in the lists that she may not
+ADMIN_PERMISSION = "access.manage"  # an administrator is told which role may import the other lists
 
 
 def _serve_upload_page(request: Request, kind: ImportType) -> HttpResponse:
@@ -201,7 +201,7 @@ def download_rejected_rows(request: Request, uuid: UUID) -> HttpResponse:
         quantities=upload.quantities,
     )
     response = HttpResponse(file.data, content_type=file.kind)
-    # These are rows of her own upload that were not stored: Mulin holds nothing on the people in them.
+    # These are rows of the user's own upload that were not stored: Mulin holds nothing on the people in them.
     return mark_as_download(response, f"left-out.{file.ending}", discloses=NOBODY)
 
 

@@ -36,7 +36,7 @@ class SheetHeadings:
                 owner = self.people.classify_column_owner(
                     column, role, subject=subject, telephone=field.code == "phone"
                 )
-                # The rows may be about the relative herself, if her column was chosen.
+                # The rows may be about the relative, if the relative's name column was chosen.
                 hers = self.people.find_preceding_name_column(column) == subject and not BRACKETED_TEXT.search(
                     self.names[column]
                 )

@@ -7,7 +7,7 @@ from collections.abc import Collection, Sequence
 from enum import Enum, auto
 
 BRACKETED_TEXT = re.compile(r"[（(【\[]([^（(【\[)）】\]]*)[)）】\]]")
-RELATIVES = "紧急|应急|联系人|家属|亲属|子女|儿子|女儿|配偶|监护|赡养|房东|网格员"  # and others who look after her
+RELATIVES = "紧急|应急|联系人|家属|亲属|子女|儿子|女儿|配偶|监护|赡养|房东|网格员"  # and other carers
 FORMER_HOMES = f"{RELATIVES}|户籍|户口|原住|原籍"
 HANDLERS = "答复|回复|办理|办结|承办|经办|处理|处置|回访|反馈|被投诉|被举报|被反映"
 HIDDEN_SUFFIX = "（隐藏）"  # after the name of a column that its sheet does not show: often last year's values
@@ -36,9 +36,9 @@ class ColumnOwner(Enum):
     """How likely a column is to be about the row's own person."""
 
     OWN = auto()
-    LIKELY = auto()  # it follows her name, but so does the name of somebody who seldom has such a column
-    UNSURE = auto()  # it follows her name and then that of a relative
-    EARLIER = auto()  # it follows another's name, and hers comes later
+    LIKELY = auto()  # after the person's name, and after that of somebody who seldom has such a column
+    UNSURE = auto()  # after the person's name and then a relative's
+    EARLIER = auto()  # after somebody else's name, and before the person's
     OTHER = auto()
 
 

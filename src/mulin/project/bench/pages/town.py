@@ -43,7 +43,7 @@ def set_up_django_in_folder(folder: Path, url: str = "") -> None:
     folder.mkdir(parents=True, exist_ok=True)
     os.environ.update(
         DJANGO_SETTINGS_MODULE="mulin.project.settings",
-        MULIN_MODE="test",  # as in production a worker needs her second factor; as in the demo no certificate
+        MULIN_MODE="test",  # as in production a worker needs a second factor; as in the demo no certificate
         MULIN_HOME=str(folder),
         DATABASE_URL=url,
     )
