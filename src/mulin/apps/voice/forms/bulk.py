@@ -65,7 +65,7 @@ class BulkAssignForm(TokenForm):
             for unit in list_units_for_place(paths[0])
             if all(_paths_overlap(unit.place_path, path) for path in paths)
         ]
-        self.fields["unit"].offer(units)  # type: ignore[attr-defined]
+        self.fields["unit"].set_unit_choices(units)  # type: ignore[attr-defined]
 
 
 def _paths_overlap(one: str, other: str) -> bool:

@@ -94,7 +94,7 @@ class OpenMatterForm(TokenForm):
         elif suggested and suggested[0].sure:
             self.initial.pop("category", None)  # one that has ended since
             self.fields["category"].initial = suggested[0].code
-        self.fields["ask"].offer(units, [(self.ROUTED, _("按分工表派单"))])  # type: ignore[attr-defined]
+        self.fields["ask"].set_unit_choices(units, [(self.ROUTED, _("按分工表派单"))])  # type: ignore[attr-defined]
         self.fields["klass"].choices = classes  # type: ignore[attr-defined]
         self.fields["category"].choices = [("", _("请选一个")), *_group_category_choices(suggested)]  # type: ignore[attr-defined]
 
@@ -115,7 +115,7 @@ class HandOverForm(TokenForm):
 
     def __init__(self, *args: Any, units: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["unit"].offer(units)  # type: ignore[attr-defined]
+        self.fields["unit"].set_unit_choices(units)  # type: ignore[attr-defined]
 
 
 class AnswerHandoverForm(forms.Form):
@@ -137,7 +137,7 @@ class AssignUnitForm(TokenForm):
         super().__init__(*args, **kwargs)
         self.suggested = suggested
         field = self.fields["unit"]
-        field.offer(units)  # type: ignore[attr-defined]
+        field.set_unit_choices(units)  # type: ignore[attr-defined]
         field.initial, field.help_text = str(suggested.unit.uuid), suggested.said
 
     def clean(self) -> dict[str, Any]:

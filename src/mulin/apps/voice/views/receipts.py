@@ -157,9 +157,9 @@ def _render_receipt_page(request: Request, voice: Voice, *, status: int = 200, *
         "window_days": WINDOW_DAYS,
         **forms,
     }
-    context["judge_form"].about(hers.matter)
-    context["more_form"].asking(_("要补充的话（不公开）"))
-    context["again_form"].asking(_("又出了什么问题（不公开）"))
+    context["judge_form"].add_explained_help_text(hers.matter)
+    context["more_form"].set_text_label(_("要补充的话（不公开）"))
+    context["again_form"].set_text_label(_("又出了什么问题（不公开）"))
     if hasattr(voice, "petition"):
         for name in ("text", "photos"):
             context["more_form"].fields[name].help_text = _("不公开，也不给被反映的单位看。")
