@@ -6,6 +6,7 @@ from datetime import date, timedelta
 
 import pytest
 from django.urls import reverse
+from django.utils import timezone
 
 from mulin.apps.culture.actions import sign_ups
 from mulin.apps.surveys.actions import answers, lifecycle
@@ -13,7 +14,9 @@ from mulin.apps.surveys.actions.answers import FilledForm
 from mulin.apps.timebank.actions import claims
 from mulin.apps.voice.actions import evaluations
 from mulin.apps.voice.models import Matter
-from mulin.core.gate import ANONYMOUS
+from mulin.core.gate import ANONYMOUS, SYSTEM
+from mulin.core.people.actions import add_person
+from mulin.core.people.actions.merging import merge_people
 from mulin.core.records import checks
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
@@ -21,9 +24,11 @@ from tests.apps.care.town import by_card
 from tests.apps.culture.activity_setup import Class, card, neighbours
 from tests.apps.surveys import surveys
 from tests.apps.timebank.test_earning import confirmed
+from tests.apps.voice.test_matter_workflow import heard, opened
 from tests.apps.voice.test_rates import Street
 from tests.browsers import signed_in
-from tests.world import World, build, later
+from tests.pending_notifications import ring_everybody
+from tests.world import NOON, World, build, later
 
 
 @pytest.fixture
@@ -51,10 +56,11 @@ def test_questionnaires_are_typed_in_until_somebody_closes_the_survey(world: Wor
 def test_a_judgement_written_in_time_counts_after_the_window(
     world: World, *, solved: bool, phase: str, result: str
 ) -> None:
-    street = Street(world)
-    number, _voices = street.opened()
+    street, number = Street(world), heard(world).voice.thread.number
+    opened(world, number, now=NOON)
     street.promised(number, later(hours=1))
     street.done(number, later(days=1))
+    ring_everybody(later(days=1))
     ends = Matter.objects.get().window_ends
     evaluations.close_evaluation_windows(now=ends)
     said = {"voice": number, "heard": True, "solved": solved, "satisfied": 3, "by": world.callback}
@@ -94,3 +100,13 @@ def test_last_year_stays_on_her_own_page_with_its_certificate(world: World, time
     assert ("?year=2026" in now, "上门看望" in now, "上门看望" in then) == (True, False, True)
     assert browser.post(reverse("timebank:certify"), {"year": "2026"}, follow=True).content.startswith(b"%PDF")
     assert "我的证明" in browser.get(reverse("my-year"), {"year": "2026"}).text
+
+
+def test_the_years_of_a_merged_record_stay_on_her_own_page(world: World, time_machine) -> None:
+    claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
+    time_machine.move_to(date(2029, 1, 2))
+    kept = add_person(name="李二", place=world.door, by=SYSTEM, now=timezone.now())
+    merge_people(keep=kept, other=world.li, by=SYSTEM, now=timezone.now())
+    browser = by_card(kept)
+    assert "?year=2026" in browser.get(reverse("my-year")).text
+    assert "上门看望" in browser.get(reverse("my-year"), {"year": "2026"}).text

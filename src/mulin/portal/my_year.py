@@ -140,7 +140,9 @@ def show_my_yearly_summary(request: Request) -> HttpResponse:
     """Show the signed-in resident's own duties, learning and service in a year."""
     person, today = get_signed_in_resident(request.viewer), to_local_date(timezone.now())
     found = build_yearly_summary(person, today, parse_year(request.GET.get("year", ""), today))
-    first = min(to_local_date(person.added_at).year, today.year - 1, found["year"])
+    # A duplicate that was merged into her record may be older than the record that was kept.
+    merged = Person.records.filter(merged_into=person).values_list("added_at", flat=True)
+    first = min(to_local_date(min([person.added_at, *merged])).year, today.year - 1, found["year"])
     context = {"years": range(today.year, first - 1, -1), "visits": _list_visit_counts(found)}
     return render(request, "portal/my_year.html", found | context)
 

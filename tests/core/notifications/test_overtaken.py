@@ -25,11 +25,11 @@ def world(db):
     return build()
 
 
-def test_nobody_is_asked_to_assess_a_case_that_is_closed(world):
+def test_a_report_that_is_passed_on_after_the_case_closed_loses_its_request(world):
     done(world, a_matter(world, "灯不亮", Speaker(person=world.wang)))
     assert waiting_for(world.wang, later(days=5))[-1] == "“楼道灯”：办完了，请反映人评一评。换了。"
     assert evaluations.close_evaluation_windows(now=later(days=25)) == 1
-    assert waiting_for(world.wang, later(days=25))[-2] == "“楼道灯”：办完了。换了。"
+    assert waiting_for(world.wang, later(days=25))[-3] == "“楼道灯”：办完了。换了。"
     assert Notification.objects.get(text__contains="换了").short["news"] == "办完了"
 
 

@@ -53,6 +53,7 @@ class VoiceConfig(AppConfig):
         group_posts.register_group_posts()
         contacts.register(notifying.APP, notifying.get_speaker_contacts)
         kinds.register(notifying.ASSESSMENT)
+        kinds.register(notifying.KEPT_SAY)
         classifier_training.register_training_job()
         recordings.register_conversion_job()
         personal_data.register_personal_data()

@@ -11,12 +11,13 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice import search
-from mulin.apps.voice.actions import recordings, speaker_marks
+from mulin.apps.voice.actions import notifying, recordings, speaker_marks
 from mulin.apps.voice.actions.deadlines import compute_response_deadline, get_matter_response_class
 from mulin.apps.voice.actions.locking import get_represented_speaker, lock_voice, require_active_voice
 from mulin.apps.voice.actions.photos import Photo, store_resident_photos
 from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter
 from mulin.apps.voice.models import Correction, Evaluation, Matter, Voice, VoiceLink
+from mulin.apps.voice.queries.assessment_deadlines import is_window_over, map_own_deadlines
 from mulin.apps.voice.queries.conflicts_of_interest import is_speaker_in_responsible_unit, is_viewer_in_responsible_unit
 from mulin.apps.voice.queries.voices import has_verified_twin_voice
 from mulin.apps.voice.rules import deadlines
@@ -67,20 +68,19 @@ def _require_may_evaluate(by: Viewer, voice: Voice, transition: MatterTransactio
         raise Refusal(_("当初记录的人不能登记回访，请换一位同事打电话。"))
 
 
-def _check_late_paper(transition: MatterTransaction, filled_on: date | None) -> dict[str, str]:
-    """Return the payload that lets a paper form count after the evaluation window; empty while that is open."""
-    writer, state = transition.writer, transition.state
-    if state.phase not in {*JUDGING, Phase.CLOSED} or (state.window_ends and writer.now < state.window_ends):
+def _check_lateness(transition: MatterTransaction, voice: str, how: str, filled_on: date | None) -> dict[str, object]:
+    """Return the payload that lets an evaluation count after the window; empty while that is open."""
+    now = transition.writer.now
+    own = map_own_deadlines(transition.matter).get(voice) if is_window_over(transition.matter, now=now) else None
+    if own is None:
         return {}
-    windows = [
-        line.payload for line in writer.list_thread_entries(transition.matter.thread) if "window_ends" in line.payload
-    ]
-    ends = datetime.fromisoformat(windows[-1]["window_ends"]) if windows else None
-    if ends is None or writer.now < ends:
+    if now < own.ends:
+        return {"told_late": True}
+    if how != Evaluation.How.PAPER:
         return {}
-    last = deadlines.to_deadline_day(ends)
+    last = deadlines.to_deadline_day(own.ends)
     said = {"day": language.format_short_date(last), "n": PAPER_DAYS}
-    in_time = (filled_on or last) <= last and (to_local_date(writer.now) - last).days <= PAPER_DAYS
+    in_time = (filled_on or last) <= last and (to_local_date(now) - last).days <= PAPER_DAYS
     require(
         in_time, _("评议到%(day)s为止，那以前填好的表在 %(n)s 天内可以补录。没有解决的，请登记“又出问题了”。") % said
     )
@@ -106,8 +106,9 @@ def record_evaluation(
     """Record a speaker's evaluation: whether heard, whether solved, and how satisfied.
 
     The speaker submits it with a receipt or card, or somebody records it who is neither in the unit nor the
-    voice's recorder. `for_unit` means the speaker was told beforehand that the unit reads the comment. A paper
-    form `filled_on` a day within the window still counts after it, and the result is recomputed.
+    voice's recorder. `for_unit` means the speaker was told beforehand that the unit reads the comment. After the
+    window, the result is recomputed for a speaker whose own time is not over, or whose paper form was
+    `filled_on` a day within it.
     """
     if not 1 <= satisfied <= 5:
         raise Refusal(_("满意程度请选 1 到 5。"))
@@ -122,7 +123,7 @@ def record_evaluation(
             return transition.matter
         require_active_voice(row)
         _require_may_evaluate(by, row, transition, how)
-        late = _check_late_paper(transition, filled_on) if how == Evaluation.How.PAPER else {}
+        late = _check_lateness(transition, voice, how, filled_on)
         sealed, comment_ref = store_sealed_text(added) if added else (None, None)
         seen = how not in {Evaluation.How.SLIP, Evaluation.How.CARD}  # somebody has spoken with her
         speaker_marks.update_speaker_marks(transition, judge=[voice] if seen else ())
@@ -156,6 +157,8 @@ def record_evaluation(
             at=now,
         )
         withdraw_news(number=voice, about=number, now=now)  # the last of it asks her to judge
+        if late:
+            notifying.withdraw_kept_say(transition.matter, transition.state, voice, now)
         recompute_matter_outcome(transition)
         transition.store_result(number)
         matter = transition.save_and_notify()
@@ -308,7 +311,8 @@ def close_evaluation_windows(*, now: datetime) -> int:
             # Checked again under the lock: an evaluation may have decided the matter since the query.
             if transition.state.phase in {Phase.DONE, Phase.EXPLAINED} and ended is not None and ended <= now:
                 _close_or_reopen(transition, window_over=True)
-                transition.save_and_notify()
+                if transition.save_and_notify().phase == Phase.CLOSED:
+                    notifying.notify_of_kept_say(transition.matter, transition.state, now)
                 closed += 1
     return closed
 

@@ -4,20 +4,27 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
+from datetime import datetime, timedelta
 
+from django.db.models import QuerySet
 from django.urls import reverse
 from django.utils import translation
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import timeline
-from mulin.apps.voice.queries.conflicts_of_interest import map_voices_to_people
+from mulin.apps.voice.queries.assessment_deadlines import KEPT_SAY_KIND, REQUEST, map_own_deadlines
+from mulin.apps.voice.queries.conflicts_of_interest import is_speaker_in_responsible_unit, map_voices_to_people
+from mulin.apps.voice.rules.deadlines import to_deadline_day
+from mulin.apps.voice.rules.rounds import WINDOW_DAYS
+from mulin.apps.voice.rules.state import MatterState
 from mulin.core.notifications import actions as notifications
-from mulin.core.notifications import direct_recipients, following, kinds
+from mulin.core.notifications import delivery_records, direct_recipients, following, kinds
 from mulin.core.notifications.actions import Addressee, MessageDetails
 from mulin.core.notifications.contacts import Contact
 from mulin.core.notifications.models import Notification
-from mulin.core.notifications.template_fields import ShortMessage
+from mulin.core.notifications.rules import MAX_PENDING_AGE
+from mulin.core.notifications.template_fields import ShortMessage, format_brief_time
 from mulin.core.people.phone import extract_phone_digits
 from mulin.core.places.normalization import build_name_key
 from mulin.core.records.writing import EntryData, RegisterWriter
@@ -25,7 +32,7 @@ from mulin.core.records.writing import EntryData, RegisterWriter
 APP = "voice"
 ASSESSMENT = kinds.NotificationKind("voice.assessment", at_once=True)  # a weekly digest would use up her days to answer
 OPENS_ASSESSMENT, ENDS_ASSESSMENT = frozenset({"delivered", "explained"}), frozenset({"settled", "reopened"})
-REQUEST = "，请反映人评一评"
+KEPT_SAY = kinds.NotificationKind(KEPT_SAY_KIND, at_once=True)
 SILENT_EVENT_TYPES = frozenset(
     {
         "acceptance_taken_back",  # told only to who heard of the yes
@@ -58,6 +65,8 @@ ACTIVE_VOICES = (
 def _describe_step_parts(line: EntryData) -> tuple[str, str]:
     """Return an entry's headline and detail text; "reports progress" alone tells a resident nothing."""
     what, text = timeline.describe_voice_entry(line)
+    if line.verb == "explained":  # she has a say on this too, and must hear so
+        what += REQUEST
     return what, "" if line.verb in EVENT_TYPES_WITHOUT_DETAIL else " ".join(text.split())
 
 
@@ -108,6 +117,39 @@ def _remove_request_to_assess(number: str) -> None:
     Notification.objects.bulk_update(rows, ["text", "short"])
 
 
+def _list_kept_say_messages(matter: Matter) -> QuerySet[Notification]:
+    return Notification.objects.filter(about=matter.thread.number, kind=KEPT_SAY.name)
+
+
+def withdraw_kept_say(matter: Matter, state: MatterState, voice: str, now: datetime) -> None:
+    """Stop telling a speaker that she may still assess, under whichever of her voices the message waits."""
+    hers = [one for one in state.voices if state.get_speaker_key(one) == state.get_speaker_key(voice)]
+    delivery_records.lapse_waiting(_list_kept_say_messages(matter).filter(number__in=hers), now)
+
+
+def notify_of_kept_say(matter: Matter, state: MatterState, now: datetime) -> None:
+    """Tell the speakers whose own time outlasts the window that they may still assess the closed matter."""
+    own = {
+        number: deadline
+        for number, deadline in map_own_deadlines(matter).items()
+        if now < deadline.ends and state.get_speaker_key(number) not in state.counted
+    }
+    voices = ACTIVE_VOICES.filter(thread__number__in=own).defer(None)
+    messages = []
+    for draft in build_speaker_drafts(one for one in voices if not is_speaker_in_responsible_unit(one, matter, state)):
+        ends, told = own[draft.number].ends, own[draft.number].told
+        span = f"到{format_brief_time(to_deadline_day(ends))}为止" if told else f"{WINDOW_DAYS}天内"
+        details = MessageDetails(
+            kind=KEPT_SAY.name,
+            short=ShortMessage(f"{span}您还可以评", title=matter.title),
+            link=reverse("voice:slip", args=[draft.number]),
+            until=ends if told else min(ends - timedelta(days=WINDOW_DAYS), now + MAX_PENDING_AGE),
+        )
+        text = f"“{matter.title}”：{span}您还可以评，结果会重新算。凭回执，或者告诉社区都行。"
+        messages.append((draft, notifications.build_notification(APP, draft, matter.thread.number, text, details)))
+    notifications.save_routed_notifications(messages, now)
+
+
 def notify_matter_speakers(matter: Matter, said: Sequence[EntryData], writer: RegisterWriter) -> None:
     """Notify a matter's speakers and followers of its new entries, in Chinese."""
     told = [line for line in said if line.verb not in SILENT_EVENT_TYPES]
@@ -116,6 +158,8 @@ def notify_matter_speakers(matter: Matter, said: Sequence[EntryData], writer: Re
     verbs = {line.verb for line in told}
     if verbs & ENDS_ASSESSMENT:
         _remove_request_to_assess(matter.thread.number)
+    if "reopened" in verbs:
+        delivery_records.lapse_waiting(_list_kept_say_messages(matter), writer.now)
     voices = _list_matter_voices(matter.pk)
     followers = following.list_thread_followers(matter.thread.number) if matter.thread.public else []
     if not voices and not followers:

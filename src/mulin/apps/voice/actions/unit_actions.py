@@ -20,27 +20,23 @@ from mulin.apps.voice.actions.deadlines import clean_due_date
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
 from mulin.apps.voice.models import CallRequest, Commitment, Matter
+from mulin.apps.voice.queries.assessment_deadlines import EVALUATION_WINDOW
 from mulin.apps.voice.rules import matter as rules
 from mulin.apps.voice.rules.commitments import NEAREST
 from mulin.apps.voice.rules.deadlines import to_deadline_day
 from mulin.apps.voice.rules.handovers import ACCEPTANCE_UNDONE
 from mulin.apps.voice.rules.relayed_answers import RelayedAnswer
-from mulin.apps.voice.rules.rounds import WINDOW_DAYS
 from mulin.core import gate
 from mulin.core.events import CommitmentDelivered, MatterDelivered, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.groups.queries import get_subdistrict_office
 from mulin.core.notifications import retracting
-from mulin.core.notifications.deadlines import TimeAllowance, compute_response_deadline
+from mulin.core.notifications.deadlines import compute_response_deadline
 from mulin.core.records import attachments, undo_window
 from mulin.core.records.models import Attachment
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal, require
-
-EVALUATION_WINDOW = TimeAllowance(
-    days=WINDOW_DAYS, working_days=5
-)  # a week of holidays must not pass before anybody can ring
 
 
 @contextmanager

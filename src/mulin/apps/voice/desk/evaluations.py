@@ -130,7 +130,7 @@ def _build_follow_up_context(
     return {
         "own": own,
         "barred": matter is not None and not list_voices_for_follow_up(request.viewer, matter, [voice]),
-        "asks": matter is not None and matter.phase in JUDGING and not (own.judged or own.staff),
+        "asks": matter is not None and (matter.phase in JUDGING or own.told_late) and not (own.judged or own.staff),
         "work": history.sort_newest_first(history.build_entry_timeline(work)),
         "rings": bool(voice.telephone),
         "form": form,

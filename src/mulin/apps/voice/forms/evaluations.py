@@ -9,7 +9,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.forms.fields import TELL_SPEAKER_FIRST, UNIT_READS, WordsField, build_resident_photos_field
 from mulin.apps.voice.models import Evaluation, Matter
-from mulin.apps.voice.rules.matter import Phase
+from mulin.apps.voice.rules.matter import Outcome, Phase
 from mulin.core.forms.fields import MomentField, TokenForm
 from mulin.core.forms.recording_field import RecordingField
 
@@ -42,7 +42,7 @@ class EvaluationForm(TokenForm):
 
     def add_explained_help_text(self, matter: Matter | None) -> None:
         """Explain what the two answers mean when the unit has said that the matter cannot be done."""
-        if matter is not None and matter.phase == Phase.EXPLAINED:
+        if matter is not None and (matter.phase == Phase.EXPLAINED or matter.outcome == Outcome.EXPLAINED):
             self.fields["solved"].help_text = _(
                 "单位说办不了。接受这个说明，选“解决了”，台账上仍然记作没有解决；不接受，选“没有解决”。"
             )

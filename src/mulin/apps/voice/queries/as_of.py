@@ -9,14 +9,29 @@ from collections.abc import Iterable, Sequence
 from datetime import datetime
 from functools import cache, partial
 
-from django.db.models import Case, CharField, Exists, F, JSONField, OuterRef, Q, QuerySet, Subquery, Value, When
+from django.db.models import (
+    Case,
+    CharField,
+    Count,
+    Exists,
+    F,
+    IntegerField,
+    JSONField,
+    OuterRef,
+    Q,
+    QuerySet,
+    Subquery,
+    Value,
+    When,
+)
 from django.db.models.expressions import Combinable
 from django.db.models.fields.json import KeyTextTransform
-from django.db.models.functions import Cast, Coalesce
+from django.db.models.functions import Cast, Coalesce, Greatest
 
-from mulin.apps.voice.models import Matter, Round
+from mulin.apps.voice.models import Evaluation, Matter, Round
 from mulin.apps.voice.queries.cached_counts import cache_count
 from mulin.apps.voice.rules.matter import LIVE, fold_matter_entries
+from mulin.apps.voice.rules.rounds import SATISFIED_THRESHOLD
 from mulin.apps.voice.rules.state import RoundResult
 from mulin.core.groups.models import Group
 from mulin.core.records.models import Entry
@@ -30,12 +45,32 @@ def _select_first_payload_value(entries: QuerySet[Entry], name: str) -> Subquery
     return Subquery(entries.annotate(fact=KeyTextTransform(name, Cast("payload", JSONField()))).values("fact")[:1])
 
 
-def select_round_result_at(until: datetime) -> Combinable:
-    """Return an expression for a round's result at a past moment, ignoring later recurrences and merges."""
-    later = Round.objects.filter(matter=OuterRef("matter"), number=OuterRef("number") + 1, started_at__gte=until)
-    ended = Entry.objects.filter(thread__matter=OuterRef("matter"), verb="settled", at__lt=until).order_by("-seq")
+def _match_changed_after_end(until: datetime) -> Q:
+    """Return the condition that a round had ended at a moment and its matter has changed since."""
+    return Q(ended_at__lt=until, matter__thread__changed_at__gte=until)
+
+
+def select_evaluation_count_at(until: datetime, column: str) -> Combinable:
+    """Return an expression for a round's `judged` or `pleased` at a past moment, without later evaluations."""
+    later = Evaluation.objects.filter(matter=OuterRef("matter"), round=OuterRef("number"), at__gte=until)
+    later = later.filter(satisfied__gte=SATISFIED_THRESHOLD) if column == "pleased" else later
+    count = Subquery(later.order_by().values("matter").annotate(n=Count("pk")).values("n"))
     return Case(
-        When(Q(Exists(later), result=RoundResult.AGAIN), then=_select_first_payload_value(ended, "outcome")),
+        When(_match_changed_after_end(until), then=Greatest(F(column) - Coalesce(count, 0), 0)),
+        default=F(column),
+        output_field=IntegerField(),
+    )
+
+
+def select_round_result_at(until: datetime) -> Combinable:
+    """Return an expression for a round's result at a past moment, ignoring later recounts, recurrences and merges."""
+    followed = Round.objects.filter(matter=OuterRef("matter"), number=OuterRef("number") + 1, started_at__lt=until)
+    ended = Entry.objects.filter(thread__matter=OuterRef("matter"), verb__in=("settled", "recounted"), at__lt=until)
+    return Case(
+        When(
+            _match_changed_after_end(until) & ~Q(result=RoundResult.MERGED) & ~Exists(followed),
+            then=_select_first_payload_value(ended.order_by("-seq"), "outcome"),
+        ),
         When(result=RoundResult.MERGED, ended_at__gte=until, then=Value(str(RoundResult.RUNNING))),
         default=F("result"),
         output_field=CharField(),

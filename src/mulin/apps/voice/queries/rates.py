@@ -59,7 +59,11 @@ def _filter_rounds_in_scope(narrow: RateScope, column: str) -> QuerySet[Round]:
     rows = Round.objects.filter(**{f"{column}__in": narrow.months})
     if narrow.until:
         rows = rows.exclude(result=RoundResult.MERGED, ended_at__lt=narrow.until)
-        rows = rows.annotate(stood=as_of.select_round_result_at(narrow.until))
+        rows = rows.annotate(
+            stood=as_of.select_round_result_at(narrow.until),
+            judged_then=as_of.select_evaluation_count_at(narrow.until, "judged"),
+            pleased_then=as_of.select_evaluation_count_at(narrow.until, "pleased"),
+        )
     else:
         rows = rows.exclude(result=RoundResult.MERGED)
     if narrow.place:
@@ -78,7 +82,7 @@ def _get_month_column(which: RateKind) -> str:
 def build_rate_conditions(which: RateKind, now: datetime, until: datetime | None = None) -> dict[str, Q]:
     """Return a rate's conditions for all counted rounds, the good ones, the rest, and those without a response.
 
-    With `until` they describe that past moment, and the rows must be annotated with their result as `stood`.
+    With `until` they describe that past moment, and the rows must come from `_filter_rounds_in_scope`.
     """
     result = "stood" if until else "result"
     if which is RateKind.ANSWERED:
@@ -91,12 +95,13 @@ def build_rate_conditions(which: RateKind, now: datetime, until: datetime | None
         judged, good = Q((f"{result}__in", [*map(str, JUDGED)])), Q((result, str(RoundResult.SOLVED)))
         return {"all": judged, "good": good, "rest": judged & ~good, "silent": Q((result, str(RoundResult.UNJUDGED)))}
     ended = ~Q((result, str(RoundResult.RUNNING)))
-    pleased, judged = F("pleased") * 2, Q(judged__gt=0)
+    count, pleased = ("judged_then", F("pleased_then") * 2) if until else ("judged", F("pleased") * 2)
+    judged = Q((f"{count}__gt", 0))
     return {
         "all": ended & judged,
-        "good": ended & judged & Q(judged__lt=pleased),
-        "rest": ended & judged & Q(judged__gte=pleased),
-        "silent": ended & Q(judged=0),
+        "good": ended & judged & Q((f"{count}__lt", pleased)),
+        "rest": ended & judged & Q((f"{count}__gte", pleased)),
+        "silent": ended & Q((count, 0)),
     }
 
 

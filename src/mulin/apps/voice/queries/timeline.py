@@ -257,7 +257,7 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
     ),
     "settled": lambda fact: (_OUTCOMES[fact["outcome"]](), _format_evaluation_counts(fact["share"])),
     "recounted": lambda fact: (
-        _("有人评的是分出去的那件事，重新算过。") + _OUTCOMES[fact["outcome"]](),
+        _("评的人有变动，重新算过。") + _OUTCOMES[fact["outcome"]](),
         _format_evaluation_counts(fact["share"]),
     ),
     "reopened": lambda fact: (

@@ -15,6 +15,7 @@ from django.db.models.functions import Coalesce, Right, RowNumber
 from django.shortcuts import get_object_or_404
 
 from mulin.apps.voice.models import CallRequest, Channel, Evaluation, Matter, Voice, VoiceLink
+from mulin.apps.voice.queries.assessment_deadlines import find_kept_deadline
 from mulin.apps.voice.queries.cached_counts import select_community_path
 from mulin.apps.voice.queries.conflicts_of_interest import is_speaker_in_responsible_unit
 from mulin.apps.voice.queries.matters import PAGE_RELATIONS, can_report_recurrence, to_last_second
@@ -200,6 +201,7 @@ class SpeakerPage:
     story: list[HistoryLine]
     matter: Matter | None
     window_ends: datetime | None  # the last moment to judge
+    told_late: bool  # the window is over, but her own time is not
     judged: Evaluation | None  # her own answer, by whichever of her slips
     follows: bool  # she joined on a telephone nobody knows, and does not judge yet
     staff: bool  # she works for a unit that answers for it, and never judges
@@ -269,7 +271,9 @@ def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
     )
     follows = live and link is not None and not link.judges
     added = list_voice_supplements(voice, matter)
-    asked = matter if live and judging and judged is None else None
+    silent = matter if live and judged is None else None
+    kept = find_kept_deadline(silent, voice.thread.number, now=now) if silent and not follows else None
+    asked = silent if judging or kept else None
     staff = asked is not None and is_speaker_in_responsible_unit(voice, asked)
     better = asked is not None and not staff and has_verified_twin_voice(voice, asked)
     return SpeakerPage(
@@ -279,7 +283,8 @@ def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
         answer=read_direct_answer(voice) if matter is None else "",
         story=build_thread_history(voice.thread, private=True) if matter is None else [],
         matter=matter,
-        window_ends=to_last_second(matter.window_ends) if matter else None,
+        window_ends=to_last_second(kept or matter.window_ends) if matter else None,
+        told_late=kept is not None,
         judged=judged,
         follows=follows,
         staff=staff,

@@ -184,7 +184,8 @@ def _apply_explained(state: MatterState, said: EntryData) -> MatterState:
 
 def _apply_evaluation(state: MatterState, said: EntryData) -> MatterState:
     fact = said.payload
-    late = "filled_on" in fact  # on paper within the window, and typed in after it
+    # Typed in after the window from paper that was in time, or given by a speaker who was told late or never.
+    late = "filled_on" in fact or "told_late" in fact
     require(state.phase in JUDGING or (late and state.phase is Phase.CLOSED), _("现在不是评议的时候：要等办完以后。"))
     require(fact["voice"] in state.voices, _("只有反映过这件事的人可以评。"))
     require(fact["voice"] not in state.following, _("这条民声只跟着看，不参加评议：还没有核实过是谁说的。"))

@@ -17,6 +17,7 @@ ANSWER_EVENT_TYPES = frozenset({"promised", "milestone", "delivered", "explained
 SATISFIED_THRESHOLD = 4  # of five: 满意, 很满意
 WINDOW_DAYS = 7  # local default; shown with the rule
 PAPER_DAYS = 14  # how long after the window a judgement that was written within it can be typed in
+UNTOLD_DAYS = 90  # how long after the window a speaker whom nobody told keeps her say
 RECURRENCE_DAYS = 90  # how long after the end somebody may say that it is broken again; local default
 
 

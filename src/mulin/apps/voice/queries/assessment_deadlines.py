@@ -1,0 +1,74 @@
+"""Each speaker's own time to assess a matter, which starts when she was told and may outlast the matter's window."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+
+from django.db.models import Q
+
+from mulin.apps.voice.models import Matter, VoiceLink
+from mulin.apps.voice.rules.matter import JUDGING, Phase
+from mulin.apps.voice.rules.rounds import UNTOLD_DAYS, WINDOW_DAYS
+from mulin.core.notifications.deadlines import TimeAllowance, compute_response_deadline
+from mulin.core.notifications.delivery_records import list_delivered_notifications
+from mulin.core.places.open_days import OpenDays
+from mulin.core.records.models import Entry
+
+# A week of holidays must not pass before anybody can ring.
+EVALUATION_WINDOW = TimeAllowance(days=WINDOW_DAYS, working_days=5)
+REQUEST = "，请反映人评一评"
+KEPT_SAY_KIND = "voice.kept_say"
+
+
+@dataclass(frozen=True)
+class OwnDeadline:
+    """The end of one speaker's time to assess; until she is `told`, it is the latest that anybody has."""
+
+    ends: datetime
+    told: bool
+
+
+def is_window_over(matter: Matter, *, now: datetime) -> bool:
+    """Return whether a matter has closed, or is about to because its window has ended."""
+    if matter.phase in JUDGING:
+        return matter.window_ends is not None and matter.window_ends <= now
+    return matter.phase == Phase.CLOSED
+
+
+def map_own_deadlines(matter: Matter) -> dict[str, OwnDeadline]:
+    """Return the deadline for the matter's last report by voice number; one speaker's voices share it.
+
+    She is told when a request to assess reaches her. Whoever declined in a follow-up call has only the window.
+    """
+    reports = Entry.objects.filter(thread=matter.thread_id, verb__in=("delivered", "explained")).order_by("-seq")
+    if (report := reports.values_list("at", "payload").first()) is None:
+        return {}
+    window_ends = datetime.fromisoformat(json.loads(report[1])["window_ends"])
+    latest, open_days = window_ends + timedelta(days=UNTOLD_DAYS), OpenDays()
+    links = VoiceLink.objects.filter(matter=matter, undone_at=None, judges=True)
+    speakers, ends = {}, {}
+    for number, voice, first, rung_round, declined_at in links.values_list(
+        "voice__thread__number", "voice", "same_as", "rung_round", "declined_at"
+    ):
+        speakers[number] = first or voice
+        if declined_at and rung_round == matter.round:
+            ends[first or voice] = window_ends
+    heard = list_delivered_notifications([matter.thread.number]).filter(
+        Q(text__contains=REQUEST) | Q(kind=KEPT_SAY_KIND), number__in=speakers, at__gte=report[0]
+    )
+    for number, told_at in heard.values_list("number", "done_at"):
+        if told_at and speakers[number] not in ends:
+            own = compute_response_deadline(EVALUATION_WINDOW, told_at, rung=True, latest=latest, open_days=open_days)
+            ends[speakers[number]] = max(own, window_ends)
+    return {number: OwnDeadline(ends.get(speaker, latest), speaker in ends) for number, speaker in speakers.items()}
+
+
+def find_kept_deadline(matter: Matter, voice: str, *, now: datetime) -> datetime | None:
+    """Return until when a speaker may still assess a matter whose window is over, or None if she may not."""
+    too_old = matter.closed_at is not None and now - matter.closed_at > timedelta(days=UNTOLD_DAYS)
+    if too_old or not is_window_over(matter, now=now):
+        return None
+    own = map_own_deadlines(matter).get(voice)
+    return own.ends if own and now < own.ends else None

@@ -1,0 +1,222 @@
+"""A speaker's time to assess starts when she was told, although the case closes on time."""
+
+from __future__ import annotations
+
+import json
+from contextlib import nullcontext
+from datetime import date, datetime, timedelta
+from types import SimpleNamespace
+
+import pytest
+from django.test import Client
+from django.urls import reverse
+
+from mulin.apps.voice.actions import evaluations, linking, unit_actions
+from mulin.apps.voice.actions.intake import Receipt, Speaker
+from mulin.apps.voice.models import Matter
+from mulin.apps.voice.queries.rates import RateScope, compute_rates, compute_rates_by_group
+from mulin.apps.voice.queries.voices import build_speaker_page
+from mulin.core.notifications import actions as notifications
+from mulin.core.notifications import backends, delivery
+from mulin.core.notifications.models import Notification, Wish
+from mulin.core.records.days import end_of_day
+from mulin.core.records.models import Entry
+from mulin.core.refusals import Refusal
+from tests.apps.voice.test_matter_workflow import clean, delivered, heard, holder_of, opened
+from tests.browsers import signed_in
+from tests.pending_notifications import ring, waiting_for
+from tests.world import NOON, World, later
+
+WINDOW_ENDS, LATEST, SECOND = end_of_day(date(2026, 3, 9)), end_of_day(date(2026, 6, 7)), timedelta(seconds=1)
+STILL = "“3 幢楼道灯不亮”：{}您还可以评，结果会重新算。凭回执，或者告诉社区都行。"
+
+
+def report_done(world: World, speaker: Speaker | None = None, *, also: Speaker | None = None) -> list[Receipt]:
+    """Let the unit report on 2 March that the matter of one or two speakers is done."""
+    slips = [heard(world, speaker=one) for one in (speaker or Speaker(person=world.wang), also) if one]
+    number = slips[0].voice.thread.number
+    opened(world, number)
+    for slip in slips[1:]:
+        linking.link_voice_to_matter(
+            voice=slip.voice.thread.number, matter=number, reason="同一件", by=world.worker, now=later(hours=1)
+        )
+    delivered(world, number)
+    return slips
+
+
+def close() -> None:
+    assert evaluations.close_evaluation_windows(now=WINDOW_ENDS) == 1
+
+
+def assess(slip: Receipt, now: datetime, *, solved: bool = True) -> Matter:
+    said = {"heard": True, "solved": solved, "satisfied": 5 if solved else 1, "how": "slip"}
+    return evaluations.record_evaluation(voice=slip.voice.thread.number, by=holder_of(slip), now=now, **said)
+
+
+def assert_say_ends(slip: Receipt, ends: datetime) -> None:
+    """Check that page and action agree on her last second, and that her answer then counts."""
+    assert [build_speaker_page(slip.voice, now=at).may_judge for at in (ends - SECOND, ends)] == [True, False]
+    with pytest.raises(Refusal, match="不是评议的时候"):
+        assess(slip, ends)
+    matter = assess(slip, ends - SECOND)
+    assert (matter.phase, matter.outcome, matter.closed_at) == ("closed", "solved", WINDOW_ENDS)
+    assert clean()
+
+
+def test_who_was_told_at_once_has_only_the_window(world):
+    (slip,) = report_done(world)
+    ring(world.wang, later(hours=4))
+    close()
+    assert ["还可以评" in text for text in waiting_for(world.wang, WINDOW_ENDS)] == [False]
+    with pytest.raises(Refusal, match="不是评议的时候"):
+        assess(slip, WINDOW_ENDS)
+
+
+def test_who_was_rung_on_the_last_day_has_seven_days_from_then(world):
+    (slip,) = report_done(world)
+    ring(world.wang, later(days=7))
+    close()
+    assert ring(world.wang, later(days=9))[-1] == STILL.format("到3月16日为止")
+    assert_say_ends(slip, end_of_day(date(2026, 3, 16)))
+
+
+def test_who_is_rung_after_the_case_closed_hears_that_she_may_still_assess(world):
+    (slip,) = report_done(world)
+    close()
+    assert Matter.objects.get().outcome == "unjudged"
+    assert ring(world.wang, later(days=15))[-1] == STILL.format("7天内")
+    assert_say_ends(slip, end_of_day(date(2026, 3, 24)))
+
+
+def test_a_message_that_the_gateway_refused_starts_nothing(world, monkeypatch):
+    def refuse(_gateway, _message):
+        refused.append(1)
+        raise ConnectionRefusedError
+
+    refused = []
+    for module in (backends, delivery):
+        monkeypatch.setattr(module, "find_channel_backend", lambda _way: object())
+    monkeypatch.setattr(backends, "send_through_backend", refuse)
+    Wish.objects.create(person=world.wang, way="email", address="a@example.org", set_at=NOON)
+    (slip,) = report_done(world)
+    delivery.deliver_notifications(SimpleNamespace(now=lambda: later(hours=4), step=lambda **_at: nullcontext()))
+    assert (refused, Notification.objects.get(kind="voice.assessment").tries) == ([1], 1)
+    close()
+    assert_say_ends(slip, LATEST)
+
+
+def test_a_message_that_lapsed_unheard_starts_nothing(world):
+    (slip,) = report_done(world)
+    close()
+    notifications.expire_stale_notifications(now=later(days=45))
+    assert waiting_for(world.wang, later(days=45)) == []
+    assert_say_ends(slip, LATEST)
+
+
+def test_an_anonymous_slip_keeps_its_say_for_ninety_days(world):
+    (slip,) = report_done(world, Speaker())
+    close()
+    assert not Notification.objects.exists()
+    assert_say_ends(slip, LATEST)
+
+
+def test_who_declined_in_a_follow_up_call_is_not_asked_again(world):
+    (slip,) = report_done(world)
+    evaluations.record_call_attempt(
+        voice=slip.voice, declined=True, again_at=None, by=world.callback, now=later(days=5)
+    )
+    close()
+    assert not Notification.objects.filter(kind="voice.kept_say").exists()
+    assert not build_speaker_page(slip.voice, now=WINDOW_ENDS).may_judge
+
+
+def test_her_answer_counts_in_the_minute_before_the_tick_closes_the_case(world):
+    (slip,) = report_done(world)
+    assert assess(slip, WINDOW_ENDS).outcome == "solved"
+    assert clean()
+
+
+def test_two_voices_of_one_speaker_keep_one_say(world):
+    first, second = report_done(world, also=Speaker(person=world.wang))
+    close()
+    assert Notification.objects.filter(kind="voice.kept_say").count() == 1
+    assess(second, later(days=10))
+    assert not any("还可以评" in text for text in waiting_for(world.wang, later(days=10)))
+    with pytest.raises(Refusal, match="一个人只评一次"):
+        assess(first, later(days=10), solved=False)
+
+
+def test_her_late_no_reopens_what_a_neighbour_called_solved(world):
+    hers, his = report_done(world, also=Speaker(person=world.li))
+    assess(his, later(days=1))
+    close()
+    assert Matter.objects.get().outcome == "solved"
+    assert [row.person for row in Notification.objects.filter(kind="voice.kept_say")] == [world.wang]
+    matter = assess(hers, later(days=12), solved=False)
+    first = matter.rounds.get(number=1)
+    assert (matter.phase, matter.level, first.result, first.judged) == ("open", 1, "not_solved", 2)
+    assert ["told_late" in json.loads(row.payload) for row in Entry.objects.filter(verb="judged").order_by("seq")] == [
+        False,
+        True,
+    ]
+    assert clean()
+
+
+def test_nobody_is_told_that_she_may_assess_once_the_case_is_open_again(world):
+    _hers, his = report_done(world, also=Speaker(person=world.li))
+    close()
+    assess(his, later(days=10), solved=False)
+    assert not any("还可以评" in text for text in waiting_for(world.wang, later(days=10)))
+
+
+def test_an_explanation_asks_her_to_assess_too(world):
+    slip = heard(world)
+    opened(world, number := slip.voice.thread.number)
+    unit_actions.explain_cannot_be_done(
+        number=number, text="没有电线", ground="没钱", by=world.unit, now=later(hours=2)
+    )
+    assert "说明办不了，请反映人评一评。" in ring(world.wang, later(hours=3))[-1]
+    close()
+    assert not build_speaker_page(slip.voice, now=WINDOW_ENDS).may_judge
+
+
+@pytest.mark.parametrize(("solved", "after"), [(True, (1, 1, 0)), (False, (0, 1, 0))])
+def test_the_rates_follow_a_late_answer_but_an_ended_month_stays(world, solved, after):
+    def count(until):
+        scope = RateScope((202603,), until=until)
+        whole = compute_rates(scope, now=later(days=70), least=1)
+        assert [*compute_rates_by_group("unit", scope, now=later(days=70), least=1).values()] == [whole]
+        return [(rate.good, rate.n, rate.silent) for rate in whole[1:]]
+
+    (slip,) = report_done(world)
+    close()
+    assert count(None) == [(0, 0, 1)] * 2
+    assess(slip, later(days=40), solved=solved)
+    assert count(None) == count(end_of_day(date(2026, 4, 30))) == [after] * 2
+    assert count(end_of_day(date(2026, 3, 31))) == [(0, 0, 1)] * 2
+
+
+def test_she_assesses_on_her_slip_after_the_case_closed(world, time_machine):
+    (slip,) = report_done(world, Speaker())
+    close()
+    time_machine.move_to(later(days=20))
+    number, browser = slip.voice.thread.number, Client()
+    page = browser.post("/slip/", {"number": number, "secret": slip.secret}, follow=True).text
+    assert "所以您还可以评" in page
+    assert "6月7日" in page.replace(" ", "")
+    said = {"heard": "yes", "solved": "yes", "satisfied": "5", "key": "late"}
+    page = browser.post(reverse("voice:judge", args=[number]), said, follow=True).text
+    assert "这件事算解决了" in page
+    assert "评的人有变动，重新算过。" in page
+
+
+def test_the_worker_who_reaches_her_records_her_answer(world, time_machine):
+    (slip,) = report_done(world)
+    close()
+    time_machine.move_to(later(days=10))
+    worker, number = signed_in("gh-colleague", "worker", world.gh), slip.voice.thread.number
+    form = reverse("voice:judge_desk", args=[number])
+    assert form in worker.get(reverse("voice:hers", args=[number])).text
+    assert "仍可登记" in worker.get(form).text
+    worker.post(form, {"heard": "yes", "solved": "no", "satisfied": "2", "how": "phone", "key": "late"})
+    assert Matter.objects.get().round == 2
