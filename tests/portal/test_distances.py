@@ -5,13 +5,19 @@ from __future__ import annotations
 import random
 from dataclasses import replace
 from datetime import date, timedelta
+from types import SimpleNamespace
 
 import pytest
 from django.db import DatabaseError, transaction
 from django.test import Client
+from django.urls import reverse
 
 from mulin.apps.care.models import Ask, Assessment, Contact, Helper, Pair, Visit
 from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
+from mulin.apps.press.news import format_block_paragraphs
+from mulin.apps.press.queries.article_display import compute_live_figure
+from mulin.apps.press.queries.working_methods import list_shown_figures
+from mulin.apps.press.rules.blocks import LiveFigure
 from mulin.apps.surveys.actions import answers, editing, lifecycle, sampling, yearly
 from mulin.apps.surveys.actions.answers import FilledForm
 from mulin.apps.surveys.rules.questions import Question
@@ -199,6 +205,14 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
     wall = "".join(text_of(Client().get("/distances.pdf").content).split())
     assert all(words in wall for words in (f"{n}件里有{good}件", "有6条当场答复", "有6条过了一天", "共1页"))
     assert figures.find_quotable_figure("distance-answered").ask("BG/", MARCH, APRIL) == round(100 * good / n)
+    quoted = LiveFigure("distance-answered", "BG/", "2026-03-01", "2026-03-31")
+    spoiler = "没有立成事项的话（百分之几，到上个月底）"
+    assert f"；{spoiler}：6；" in next(format_block_paragraphs(quoted))
+    assert (spoiler, 6) in [(str(title), number) for title, number in compute_live_figure(quoted).caveats]
+    asked = {"place": "BG/", "since": quoted.since, "until": quoted.until}
+    assert f"{spoiler}：6<" in Client().get(reverse("figure", args=[quoted.figure]), asked).text
+    card = SimpleNamespace(home="", place_path="BG/", card=SimpleNamespace(figures=[quoted.figure]))
+    assert (spoiler, "6") in [(str(one.title), one.value) for one in list_shown_figures(card, APRIL)]
 
     shown = page("respect")
     assert "80 位答了，50 位说“是”。另有 32 户抽到了，没有问到或者没有答。" in shown

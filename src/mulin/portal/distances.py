@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Iterator
+from dataclasses import replace
 from datetime import date, timedelta
 from functools import partial
 from urllib.parse import quote
@@ -312,17 +313,17 @@ def _get_stored_indicator_value(key: str, place: str, _since: date, until: date)
     return cell.figure if cell else None
 
 
+def _build_quotable_figure(one: IndicatorDefinition) -> figures.QuotableFigure:
+    median = one.shape is Aggregation.MEDIAN
+    unit = gettext_lazy("（到上个月底）") if median else gettext_lazy("（百分之几，到上个月底）")
+    title = format_lazy("{}{}", one.title, unit)
+    return figures.QuotableFigure(f"distance-{one.key}", title, partial(_get_stored_indicator_value, one.key))
+
+
 def register_indicators() -> None:
     """Offer the indicators to the newspaper and to quoting texts; the apps have defined them by now."""
     compute.register_indicator_job()
     news.register("distances", _build_yearly_indicator_story)
     for one in indicator_definitions.list_indicators_in_force(date.max):
-        unit = (
-            gettext_lazy("（到上个月底）")
-            if one.shape is Aggregation.MEDIAN
-            else gettext_lazy("（百分之几，到上个月底）")
-        )
-        title = format_lazy("{}{}", one.title, unit)
-        figures.register(
-            figures.QuotableFigure(f"distance-{one.key}", title, partial(_get_stored_indicator_value, one.key))
-        )
+        caveats = map(_build_quotable_figure, indicator_definitions.list_caveat_indicators(one, date.max))
+        figures.register(replace(_build_quotable_figure(one), against=tuple(caveats)))

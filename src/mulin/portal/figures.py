@@ -43,6 +43,7 @@ def show_quoted_figure(request: Request, key: str) -> HttpResponse:
     context = {
         "figure": found,
         "number": found.ask(path, since, until),
+        "caveats": found.count_caveats(path, since, until),
         "place": place,
         "since": since,
         "until": until,

@@ -6,6 +6,7 @@ from uuid import uuid4
 
 import pytest
 from django.test import Client
+from django.urls import reverse
 from django.utils import timezone
 
 from mulin.apps.voice.actions import intake, linking, unit_actions
@@ -16,6 +17,7 @@ from mulin.core.gate import Viewer
 from mulin.core.notifications.models import Channel, Notification
 from mulin.core.records import checks
 from mulin.core.records.days import to_local_date
+from tests.apps.care.town import by_card
 from tests.apps.voice.test_matter_workflow import delivered, heard, opened
 from tests.browsers import signed_in
 from tests.world import NOON, World
@@ -70,6 +72,20 @@ def test_a_neighbour_joins_from_the_page_of_the_matter(world: World) -> None:
     assert Matter.objects.get().voice_count == Voice.objects.filter(state="linked").count() == 2
     assert VoiceLink.objects.latest("pk").reason == linking.SELF_LINK_REASON
     assert list(checks.run_integrity_checks()) == []
+
+
+def test_a_stranger_is_warned_before_either_me_too_takes_her_say(world: World) -> None:
+    number = heard(world, "三楼的楼道灯坏了").voice.thread.number
+    opened(world, number, title="三楼的楼道灯不亮")
+    keeper.replace_snapshot(build_full_index(to_local_date(timezone.now())))
+    given = {"community": world.gh.pk, "words": "三楼的楼道灯不亮", "kind": "complaint"}
+    for key, client, warned in (("stranger", Client(), True), ("card", by_card(world.li), False)):
+        assert ("办完了不能评" in client.get(f"/say/?about={number}").text) is warned
+        page = client.post("/say/", {**given, "key": key}, follow=True).text
+        assert ("我也是：归到这件事一起办" in page, "办完了不能评" in page) == (True, warned)
+        voice = Voice.objects.latest("pk")
+        client.post(reverse("voice:me_too", args=[voice.thread.number]), {"number": number})
+        assert voice.links.get().judges is not warned
 
 
 def test_what_cannot_join_is_heard_all_the_same(world: World) -> None:

@@ -33,7 +33,7 @@ def format_block_paragraphs(block: Block) -> Iterator[str]:
             first, last = block.days
             number = known.ask(place, first, last) if known else None
             if known and number is not None:
-                beside = f"；{known.against.title}：{known.against.ask(place, first, last)}" if known.against else ""
+                beside = "".join(f"；{title}：{n}" for title, n in known.count_caveats(place, first, last))
                 yield f"{known.title}：{number}{beside}（{format_chinese_date(first)}到{format_chinese_date(last)}）"
         case _:
             pass  # a photo stands beside the text

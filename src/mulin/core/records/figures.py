@@ -33,14 +33,24 @@ class QuotableFigure:
     rows
         The same question for the threads behind the number.
     against
-        The figure that has to be printed beside this one, because this one alone looks too good.
+        The figure or figures to be shown beside this one, because this one alone looks too good.
     """
 
     key: str
     title: Text
     ask: Callable[[str, date, date], int | None]
     rows: Callable[[str, date, date], QuerySet[Thread]] | None = None
-    against: QuotableFigure | None = None
+    against: QuotableFigure | tuple[QuotableFigure, ...] | None = None
+
+    @property
+    def caveats(self) -> tuple[QuotableFigure, ...]:
+        """Return the figures that are shown beside this one."""
+        return (self.against,) if isinstance(self.against, QuotableFigure) else self.against or ()
+
+    def count_caveats(self, place: str, first: date, last: date) -> list[tuple[Text, int]]:
+        """Return the title and number of each figure beside this one, unless it is withheld."""
+        counted = ((one.title, one.ask(place, first, last)) for one in self.caveats)
+        return [(title, number) for title, number in counted if number is not None]
 
 
 _figures: Registry[str, QuotableFigure] = Registry()

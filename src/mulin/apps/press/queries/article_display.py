@@ -33,6 +33,7 @@ class ComputedFigure:
     path: str
     since: date
     until: date
+    caveats: Sequence[tuple[figures.Text, int]] = ()
 
 
 @dataclass(frozen=True)
@@ -49,9 +50,15 @@ def compute_live_figure(block: LiveFigure) -> ComputedFigure:
     """Compute the figure that an article block refers to, cached for a minute."""
     figure, (since, until) = figures.find_quotable_figure(block.figure), block.days
     key = f"mulin.press.{block.figure}.{block.place}.{block.since}.{block.until}"
-    number = (
-        cache.get_or_set(key, lambda: figure.ask(block.place, since, until), FIGURE_CACHE_SECONDS) if figure else None
-    )
+    number, counted = None, None
+    if figure:
+        asked = block.place, since, until
+        number = cache.get_or_set(key, lambda: figure.ask(*asked), FIGURE_CACHE_SECONDS)
+        # Only numbers are cached, because the titles depend on the reader's language.
+        counted = cache.get_or_set(
+            f"{key}.caveats", lambda: [one.ask(*asked) for one in figure.caveats], FIGURE_CACHE_SECONDS
+        )
+    beside = zip(figure.caveats if figure else (), counted or (), strict=False)
     return ComputedFigure(
         key=block.figure,
         title=str(figure.title) if figure else block.figure,
@@ -60,6 +67,7 @@ def compute_live_figure(block: LiveFigure) -> ComputedFigure:
         path=block.place,
         since=since,
         until=until,
+        caveats=[(one.title, n) for one, n in beside if n is not None],
     )
 
 

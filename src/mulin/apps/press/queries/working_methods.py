@@ -103,6 +103,13 @@ def list_method_figures(method: Method, today: date, keys: Sequence[str] | None 
     return found
 
 
+def list_shown_figures(method: Method, today: date) -> list[MethodFigure]:
+    """Return a method's figures for its page and sheet, with the quotable figures that qualify them."""
+    chosen = filter(None, map(figures.find_quotable_figure, method.card.figures))
+    keys = [*method.card.figures, *(one.key for figure in chosen for one in figure.caveats)]
+    return list_method_figures(method, today, list(dict.fromkeys(keys)))
+
+
 @dataclass(frozen=True)
 class ResultsTable:
     """A table that compares a working method's figures across the places that use it."""

@@ -43,7 +43,7 @@ def show_method(request: Request, number: str) -> HttpResponse:
     context = {
         "method": row,
         "card": row.card,
-        "told": queries.list_method_figures(row, today),
+        "told": queries.list_shown_figures(row, today),
         "days": queries.get_figure_period(today),
         "beside": queries.list_changes_from_original(row),
         "tree": tree,
@@ -58,7 +58,7 @@ def show_method(request: Request, number: str) -> HttpResponse:
 def download_method_pdf(request: Request, number: str) -> HttpResponse:
     """Serve a working method as a PDF."""
     row, today = get_method_or_404(request, number), to_local_date(timezone.now())
-    return working_method_paper.render_method_pdf(request, row, queries.list_method_figures(row, today), today=today)
+    return working_method_paper.render_method_pdf(request, row, queries.list_shown_figures(row, today), today=today)
 
 
 @declare_page_access(everybody=True)
