@@ -316,8 +316,10 @@ def test_architecture_shows_the_picture_that_is_enforced() -> None:
     assert picture
     rows = [line.split()[0] for line in picture[1].splitlines() if re.match(r"   [a-z]", line)]
     assert rows == ["project", "portal", "apps", "core", "engines", "canon"]
-    order = " ▸ ".join([*reversed(CORE), "pages", "gate", "typed", "refusals"])
+    order = " ▸ ".join([*reversed(CORE), "web.pages", "gate", "parsing", "refusals"])
     assert order in text
+    packages = {path.parent.name for path in (SOURCE / "core").glob("*/__init__.py")}
+    assert not packages - set(re.findall(r"\w+", picture[1])), "a package of core is missing from the picture"
     configured = (ROOT / "pyproject.toml").read_text(encoding="utf-8")
     for upper, lower in pairwise(
         [

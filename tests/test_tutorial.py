@@ -39,9 +39,10 @@ def test_the_tutorial_builds_an_app_whose_tests_pass(tmp_path: Path) -> None:
 
     output = {}
     for line in re.findall(r"(?m)^python -m django (.*)", PAGE):
-        command = [sys.executable, "-m", "django", *line.split()]
+        command = [sys.executable, "-W", "always::DeprecationWarning", "-m", "django", *line.split()]
         done = subprocess.run(command, cwd=tmp_path, env=env, capture_output=True, text=True, check=False)
         assert done.returncode == 0, done.stdout + done.stderr
+        assert "DeprecationWarning" not in done.stderr, done.stderr
         output[line.split()[0]] = done.stdout + done.stderr
 
     assert "Applying lostfound.0001_initial... OK" in output["migrate"]
