@@ -1,4 +1,4 @@
-"""The manual keeps up with the menu, the commands and its own pages."""
+"""The manual keeps up with the code, the menu, the commands and its own pages."""
 
 from __future__ import annotations
 
@@ -16,6 +16,47 @@ from mulin.core.web import menu
 from tests.test_architecture import ROOT, links, prose
 
 DOCS = ROOT / "docs"
+COMPOUND_NAME = re.compile(r"_?[a-z][a-z0-9]*(_[a-z0-9]+)+|([A-Z][a-z0-9]+){2,}")  # snake_case or CamelCase
+CODE_SUFFIXES = frozenset(["", ".css", ".html", ".ini", ".js", ".json", ".py", ".service", ".sh", ".toml", ".typ"])
+FOREIGN_NAMES = {"MaxRetentionSec"}  # a setting of journald
+
+
+def split_words(text: str) -> set[str]:
+    return set(re.findall(r"\w+", text, re.ASCII))
+
+
+def read_code_words() -> set[str]:
+    """Return every word of the code and its file names, except where old names are kept on purpose."""
+    words: set[str] = set()
+    for folder in ("src/mulin", "tests", "tools", "deploy", "docs/benchmarks"):
+        for path in (ROOT / folder).rglob("*"):
+            keeps_old_names = path.name in {"former.toml", "outside_app.py"} or path.parent.name == "released"
+            words.add(path.stem)
+            if path.suffix in CODE_SUFFIXES and path.is_file() and not keeps_old_names:
+                words |= split_words(path.read_text(encoding="utf-8", errors="replace"))
+    return words
+
+
+def list_quoted_names(text: str) -> set[str]:
+    """Return the compound names in backticks and Python blocks, without those that the page's examples define."""
+    blocks = "".join(re.findall(r"(?s)```python\n(.*?)```", text))
+    spans = re.findall(r"`([^`]+)`", re.sub(r"(?s)```.*?```", "", text))
+    defined = re.findall(r"(?:def|class) (\w+)", blocks)
+    return {word for word in split_words(" ".join([blocks, *spans])) if COMPOUND_NAME.fullmatch(word)} - {*defined}
+
+
+def test_every_name_in_the_manual_occurs_in_the_code() -> None:
+    # The changelog tells of earlier versions, and test_tutorial.py runs the tutorial's code.
+    pages = [page for page in prose() if page.name not in {"CHANGELOG.md", "tutorial.md"}]
+    named = {(page.name, name) for page in pages for name in list_quoted_names(page.read_text(encoding="utf-8"))}
+    words = read_code_words() | FOREIGN_NAMES
+    assert len(named) > 500
+    assert not sorted((page, name) for page, name in named if name not in words)
+
+
+def test_names_are_found_in_backticks_and_python_blocks() -> None:
+    page = "`a.b_c(DeFg, h)` i_j\n```python\ndef k_l(): m_n()\n```\n```sh\no_p\n```\n`q_r`"
+    assert list_quoted_names(page) == {"b_c", "DeFg", "m_n", "q_r"}
 
 
 def test_the_index_lists_every_page() -> None:
