@@ -1,4 +1,4 @@
-"""Small C loops beside an engine, built once with the system's C compiler; where there is none, NumPy does the work.
+"""Building and loading the engines' optional C libraries; without a C compiler, the engines use NumPy.
 
 A wheel carries each library beside its source; a checkout builds it into the user's cache, but never in production.
 It is named by the hash of its source, so an old one is never loaded for a new source. The engine works without it.
@@ -19,7 +19,7 @@ from typing import Any
 
 
 def _folder() -> Path:
-    """A folder only this user can write to: code is loaded from it."""
+    """Return the cache folder for compiled libraries; only this user may write to it, as code is loaded from it."""
     root = os.environ.get("MULIN_CACHE") or os.environ.get("XDG_CACHE_HOME") or str(Path.home() / ".cache")
     folder = Path(root) / "mulin"
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
@@ -30,13 +30,13 @@ def _folder() -> Path:
 
 
 def compute_library_name(source: Path) -> str:
-    """The file `siting/kernel.c` becomes `siting-<hash>.so`."""
+    """Return the file name of a C source's library: `siting/kernel.c` becomes `siting-<hash>.so`."""
     mark = hashlib.sha256(source.read_bytes() + platform.machine().encode()).hexdigest()[:16]
     return f"{source.parent.name}-{mark}.so"
 
 
 def compile_c_library(source: Path, target: Path) -> bool:
-    """Compile one C file; False when there is no compiler that works."""
+    """Compile one C file into a shared library; return False if no working compiler is found."""
     compiler = shutil.which("cc") or shutil.which("gcc") or shutil.which("clang")
     if compiler is None:
         return False
@@ -53,7 +53,7 @@ def compile_c_library(source: Path, target: Path) -> bool:
 
 @cache
 def load(source: Path) -> Any | None:
-    """The library of one C file, or None: it is not shipped and cannot be built, or `MULIN_KERNEL=0`."""
+    """Load a C file's library, building it if needed; None if that is impossible or `MULIN_KERNEL=0`."""
     if os.environ.get("MULIN_KERNEL") == "0" or os.name != "posix":
         return None
     shipped = source.with_name(compute_library_name(source))

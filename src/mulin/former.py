@@ -1,4 +1,4 @@
-"""Keeps renamed modules and released names working, with a DeprecationWarning. `former.toml` lists them."""
+"""Deprecated aliases for renamed modules and released names, as listed in `former.toml`."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ def _get_by_former_name(module: ModuleType, old: str) -> Any:
 
 
 class _FormerNamesLoader(SourceFileLoader):
-    """Loads a module as usual, then adds its former names.
+    """A module loader that adds the deprecated aliases of the module's renamed members.
 
     A `__getattr__` written into the module itself would make the type checker accept every misspelt name.
     """
@@ -76,7 +76,7 @@ class _FormerNamesLoader(SourceFileLoader):
 
 
 class FormerPaths(MetaPathFinder, Loader):
-    """Answers the import of a former path with today's module, so that both paths share one registry."""
+    """An import hook that serves a renamed module under its old path, so that both share one registry."""
 
     def find_spec(
         self, fullname: str, path: Sequence[str] | None, _target: ModuleType | None = None, /
@@ -101,5 +101,5 @@ class FormerPaths(MetaPathFinder, Loader):
 
 
 def install() -> None:
-    """Put the finder first, or the modules of a renamed package would load a second time."""
+    """Install the import hook first in `sys.meta_path`, or a renamed package's modules would load twice."""
     sys.meta_path.insert(0, FormerPaths())

@@ -357,7 +357,7 @@ class BringingCalledOff:
 
 @dataclass(frozen=True)
 class PersonLeft:
-    """Event: a person moved away or died, so her arrangements end."""
+    """Event: a person moved away or died, so the person's arrangements end."""
 
     person: str
     at: datetime
@@ -365,7 +365,7 @@ class PersonLeft:
 
 @dataclass(frozen=True)
 class PersonStayed:
-    """Event: a person's departure, recorded at `left_at`, was a mistake, so her arrangements resume."""
+    """Event: a person's departure, recorded at `left_at`, was a mistake, so the person's arrangements resume."""
 
     person: str
     left_at: datetime

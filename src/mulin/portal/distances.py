@@ -66,7 +66,7 @@ BREAKDOWN_LABELS = {
 def _load_indicator_book(
     request: Request, key: str = "", *, series: bool = False
 ) -> tuple[IndicatorHistory, Place, list[IndicatorDefinition]]:
-    """Load the latest stored month for the requested place, with all indicators or one; else raise 404."""
+    """Load the latest month's stored indicators, all or one, for the requested place; else raise 404."""
     month = compute.find_latest_stored_month(timezone.localdate())
     wanted = (
         [one for one in indicator_definitions.list_indicators_in_force(month) if key in {"", one.key}] if month else []
@@ -82,7 +82,7 @@ def _load_indicator_book(
 
 
 def _find_follow_up_link(request: Request, told: IndicatorText, place: Place) -> tuple[str, str] | None:
-    """Return a link to act on an indicator; residents get the list of buildings that miss out, if any do."""
+    """Return a link for acting on an indicator; residents get the list of buildings that fail it, if any."""
     for door in told.one.doors:
         if not get_feature_switches().is_enabled_for(door.name, request.viewer, place.path):
             continue
@@ -209,7 +209,7 @@ def _build_building_case_rows(sums: list[tuple[str, Counter[int | None]]]) -> li
 
 @declare_page_access(everybody=True)
 def list_indicator_cases(request: Request, key: str) -> HttpResponse:
-    """Show the threads or buildings behind an indicator as now recorded, those that miss out first."""
+    """Show the threads or buildings counted in an indicator, those that fail to meet it first."""
     book, place, (one,) = _load_indicator_book(request, key)
     told, number = IndicatorText(book, one, place.path), request.GET.get("page")
     if key == "contact":  # its first version had a list; one by building would now show who asked

@@ -149,7 +149,7 @@ def _get_group_or_404(request: Request, uuid: UUID) -> Group:
 
 
 def build_group_subject(row: Group) -> ActionSubject:
-    """Return an organisation as the subject of an action page."""
+    """Return the title and links that head an action page about an organisation."""
     return ActionSubject(
         title=row.title,
         url=reverse("group", args=[row.uuid]),

@@ -64,7 +64,7 @@ def list_success_stories(within: str, *, now: datetime) -> list[SuccessStory]:
 
 
 def count_recent_verdicts(within: str, *, now: datetime) -> dict[str, int]:
-    """Count the matters `solved`, `unsolved` and left `unjudged` in the last thirty days, each once.
+    """Count the matters that residents rated solved or unsolved, or left unrated, in the last thirty days.
 
     A "not solved" counts from the moment it is said, although the matter then goes on, and until it is solved.
     """

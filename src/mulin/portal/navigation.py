@@ -116,7 +116,10 @@ def _find_current_entry(entries: Iterable[MenuEntry], path: str) -> str:
 
 
 def build_staff_menu(viewer: Viewer, path: str) -> StaffMenu:
-    """The entries that the viewer may open. The first group and the open page's stand open; on 待办, 诉求办理 too."""
+    """Build the staff menu from the entries that the viewer may open.
+
+    The first group and the current page's group are expanded; on the to-do page (待办), so is 诉求办理.
+    """
     shown = _list_visible_entries(viewer)
     in_sidebar = _find_current_entry((entry for entry in shown if entry.group in HEADINGS), path)
     in_bar = _find_current_entry((entry for entry in shown if entry.group == MenuGroup.BOTTOM_BAR), path)

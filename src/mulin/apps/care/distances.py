@@ -149,7 +149,10 @@ def _map_households_to_answered(span: MonthRange) -> dict[str, bool]:
 
 
 def _count_contact_request_cases(span: MonthRange, named: tuple[str, ...]) -> Counter[Observation]:
-    """Count households by whether they were answered in time; one under `named` that never asked has no result."""
+    """Count households by whether their contact requests were answered in time.
+
+    A household under one of the `named` place paths that never asked is counted without a result.
+    """
     kept = span.memoize("asking", lambda: _map_households_to_answered(span))
     found = Counter(Observation(path, int(good)) for path, good in kept.items())
     for house, some in group_doors_by_building(span).items():
@@ -161,7 +164,7 @@ def _count_contact_request_cases(span: MonthRange, named: tuple[str, ...]) -> Co
 
 
 def _measure_contact_coverage(span: MonthRange) -> Counter[Observation]:
-    """Count the cases of the contact indicator, in which a household without a contact is a failure."""
+    """Count households for the contact indicator; a household without a contact counts as a failure."""
     rows = Contact.objects.filter(Q(ends_on=None) | Q(ends_on__gt=span.last), starts_on__lte=span.last)
     return _count_contact_request_cases(span, tuple(set(rows.values_list("place_path", flat=True))))
 

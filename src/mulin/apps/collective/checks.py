@@ -43,7 +43,7 @@ def _verify_collective_rows() -> Iterator[int | Finding]:
 
 
 def _list_inferred_approvals() -> Iterator[Finding]:
-    """Yield drafts approved by earlier releases, which took any resolution about a draft as consent."""
+    """Report drafts that earlier releases approved on any resolution about them, not on their exact motion."""
     entries = Entry.objects.filter(thread__kind__in=KINDS, verb="allowed").order_by("seq")
     latest = {number: json.loads(payload) for number, payload in entries.values_list("thread__number", "payload")}
     for model in (Contract, Payout):

@@ -1,4 +1,4 @@
-"""Registers activities with core."""
+"""Registration of the activities' hooks with core."""
 
 from __future__ import annotations
 

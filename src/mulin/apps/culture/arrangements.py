@@ -102,7 +102,7 @@ def _is_leaderless(activity: Activity, offices: Sequence[Office], day: date) -> 
 
 
 def list_activity_arrangements(now: datetime) -> Iterator[Arrangement]:
-    """Yield, for each activity that is still to come, arrangements for its rooms, festival, seats and leader."""
+    """Yield what each coming activity depends on (rooms, festival, seats, leader), with any obstacle."""
     coming = Occasion.objects.filter(cancelled=False, ends_at__gt=now).order_by("starts_at", "pk")
     dates: dict[int, list[Occasion]] = defaultdict(list)
     for row in coming.select_related("room"):

@@ -1,4 +1,4 @@
-"""The culture indicators (文化惠民) of the four distances: activities nearby, attendance and places given."""
+"""The monthly culture indicators (文化惠民): activities near homes, attendance, and requests for a place granted."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Watching the parts of a festival, which are left behind if it gives up their day or their hours."""
+"""Detecting the parts of a festival that are still scheduled on a day or at hours the festival has dropped."""
 
 from __future__ import annotations
 
@@ -73,7 +73,7 @@ def _read_histories(threads: set[int]) -> dict[int, _History]:
 
 
 def _find_loss(festival: _History, row: Occasion, arranged: int) -> tuple[Cause, int] | None:
-    """Return what a festival has given up of a part's occasion since it was `arranged`, and with which occasion.
+    """Return the cause and the festival's occasion if the festival dropped time that a part's occasion needs.
 
     Time that lay outside the festival from the start, such as setting up or a dinner afterwards, is no loss.
     """
@@ -111,7 +111,7 @@ class FestivalDays:
         return [row for row in rows if not _is_covered((row.starts_at, row.ends_at), hours)]
 
     def list_arrangements(self, whole: Arrangement, part: Activity, now: datetime) -> Iterator[Arrangement]:
-        """Yield an arrangement for each coming day of a part, and nothing for an activity that is no part."""
+        """Yield one arrangement for each coming day of a festival's part; other activities yield nothing."""
         if (festival := part.parent) is None:
             return
         for day in dict.fromkeys(to_local_date(row.starts_at) for row in self.dates[part.pk]):

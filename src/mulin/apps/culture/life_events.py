@@ -181,7 +181,7 @@ def offer_freed_places(work: MergeContext) -> None:
 
 
 def refit_sign_ups_after_unmerge(work: MergeContext) -> None:
-    """Fit both people's sign-ups back in after a merge is undone; the dropped one yields if its place is gone."""
+    """Restore both people's sign-ups after a merge is undone; the dropped one loses a place that is now taken."""
     rows = list(
         list_upcoming_sign_ups(work.now).filter(person__in=(work.kept, work.other)).select_related("activity__thread")
     )

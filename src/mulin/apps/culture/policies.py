@@ -81,7 +81,7 @@ class ParticipantPolicy:
         self.lookup = f"{activity}__in"
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
-        """Return the viewer's own rows, those of residents she works for, and those of activities she runs."""
+        """Return the viewer's own rows, those of residents in the viewer's places, and those of activities run."""
         own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
         residents = Q(person__isnull=False) & viewer.build_scope_filter(RUN_PERMISSION, "person__place_path")
         return rows.filter(own | residents | Q((self.lookup, list_activities_run_by(viewer, timezone.localdate()))))

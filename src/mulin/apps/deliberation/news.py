@@ -89,7 +89,7 @@ def _write_opening_paragraph(read: MeetingPage, on: str, kind: str) -> str:
 
 
 def _quote_side_speeches(side: str, texts: list[str]) -> str:
-    """Quote the gists of one side's speeches, naming the side where a gist does not name its speaker."""
+    """Quote the summaries of the speeches for or against, naming the side where a summary names no speaker."""
     told, quoted = [], 0
     for text in map(ensure_full_stop, texts[:GISTS]):
         if "说" in text[:OPENS] or "问" in text[:OPENS]:

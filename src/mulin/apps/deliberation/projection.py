@@ -94,7 +94,7 @@ _SEALED = ("gist", "text")
 
 
 def save_room_rows(meeting: Meeting, before: Room, after: Room, known: Mapping[str, Model]) -> dict[str, Model]:
-    """Write the rows that an act changed and return them by uuid; rows in `known` are not read again."""
+    """Save the meeting room rows that an action changed and return them by uuid; `known` rows are not reread."""
     written = {}
     for name, model, columns in PARTS:
         was = getattr(before, name)

@@ -1,4 +1,4 @@
-"""What an election rests on: the facility that its room names. One held at a meeting is watched with that."""
+"""Checking that the room of a coming election is still available; one held at a meeting is checked with it."""
 
 from __future__ import annotations
 
@@ -24,13 +24,13 @@ OPENING = timedelta(minutes=1)  # nobody records when the voting will end
 
 
 def _find_room(row: Election, facilities: Sequence[Facility]) -> Facility | None:
-    """The facility of that name in its community; of several, one that is open on the day."""
+    """Return the community's facility with the name of an election's room, preferring one that is not closed."""
     found = [one for one in facilities if one.name == row.room and one.place_path.startswith(row.place.path)]
     return min(found, key=lambda one: (is_permanently_closed(one, to_local_date(row.starts_at)), one.pk), default=None)
 
 
 def list_arrangements(now: datetime) -> Iterator[Arrangement]:
-    """Yield the elections to come that take place in a facility."""
+    """Yield each coming election held in a known facility, with any closure that stands in its way."""
     coming = Election.objects.filter(phase=Election.Phase.PREPARING, starts_at__gt=now, meeting=None)
     rows = list(coming.select_related("thread", "place").order_by("starts_at", "pk"))
     facilities = list(Facility.objects.filter(name__in={row.room for row in rows}))
@@ -69,7 +69,7 @@ def list_arrangements(now: datetime) -> Iterator[Arrangement]:
 
 
 def register() -> None:
-    """Have the elections watched."""
+    """Register the check that warns when an election's room is closed."""
     arrangement_checks.register(
         arrangement_checks.ArrangementWatch(
             "election.setback", _("调整受影响的选举"), RUN_PERMISSION, list_arrangements

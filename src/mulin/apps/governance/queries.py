@@ -65,7 +65,7 @@ def list_demanded_meetings(number: str | OuterRef, body: str | OuterRef) -> Quer
 
 
 def build_last_meeting_subquery(body: str) -> Subquery:
-    """Return a subquery for when a body last met at the outer place; an appraisal counts once its votes are in."""
+    """Return a subquery for a place's last meeting of one kind; an appraisal counts once its votes are in."""
     which = Q(committee_review__isnull=False) if body == "appraisal" else Q(kind=body, state__in=HELD_STATES)
     return Subquery(Meeting.objects.filter(which, place=OuterRef("pk")).order_by("-starts_at").values("starts_at")[:1])
 

@@ -37,7 +37,7 @@ def _list_unscheduled_demands(viewer: Viewer, _now: datetime) -> QuerySet[Demand
 
 
 def _list_regular_meeting_places(body: str, viewer: Viewer, now: datetime) -> QuerySet[Place]:
-    """Return the viewer's own communities, each keyed `months,own months:code`.
+    """Return the viewer's communities, each with a task key that holds its meeting intervals and its code.
 
     The sub-district office gets no such tasks; it has one overview instead.
     """
@@ -49,6 +49,7 @@ def _list_regular_meeting_places(body: str, viewer: Viewer, now: datetime) -> Qu
     begun = Q(code=OuterRef("procedure"), starts_on__lte=to_local_date(now))
     street = _build_interval_subquery(ProcedureVersion.objects.filter(begun), "facts")
     local = _build_interval_subquery(LocalFigures.objects.filter(begun, place=OuterRef("pk")), "figures")
+    # The key reads "<sub-district's months>,<community's months>:<place code>".
     return own.alias(procedure=code).alias(
         task=Concat(street, Value(","), local, Value(":"), "code", output_field=TextField())
     )

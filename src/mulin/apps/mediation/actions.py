@@ -121,7 +121,7 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
             meetings.cancel_meeting(reason="不公开调解", **how)
 
     def _drop_overtaken(self, text: str, *, everybody: bool) -> None:
-        """Nobody is asked what she has answered, or promised a sitting that has taken place."""
+        """Cancel pending consent requests that a party has answered, and promises of a session already held."""
         rows = Notification.objects.filter(about=self.case.thread.number, text=text)
         if not everybody:
             rows = rows.filter(person__in=self.case.parties.filter(order__in=self.state.agreed).values("person"))
@@ -143,7 +143,7 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
 def _case_transaction(
     number: str, *, by: Viewer, now: datetime, key: str, party: int = 0
 ) -> Iterator[_CaseTransaction]:
-    """Lock a case and fold its state, for one of its workers or for the party numbered `party`."""
+    """Lock a mediation case and load its state, for one of its workers or for the party numbered `party`."""
 
     def lock(writer: RegisterWriter) -> _CaseTransaction:
         case = lock_row_or_404(Case, "thread", "place", thread__number=number)
@@ -158,7 +158,7 @@ def _case_transaction(
 
 
 def _announce_end_to_bare_names(file: _CaseTransaction) -> None:
-    """Have a worker tell the parties without a record that it is over; the mediator's own task has ended."""
+    """Have a worker tell parties known only by name that a mediation ended, as the mediator's task is gone."""
     if file.case.phase == "ended" and not file.is_replay:
         with translation.override("zh-hans"):
             text = PHASE_NOTIFICATIONS["ended"].format(other_ways=rules.OTHER_WAYS)

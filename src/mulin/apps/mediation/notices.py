@@ -20,7 +20,10 @@ def _identify_party(number: str, order: int) -> UUID:
 
 
 def address_parties(parties: QuerySet[Party]) -> list[Addressee]:
-    """Return parties as addressees. A bare name stays one: as a guest she would be listed for every worker."""
+    """Return a mediation's parties as notification addressees.
+
+    A party known only by name gets no guest record, because every worker could list that.
+    """
     return [
         direct_recipients.build_person_addressee(one.person)
         if one.person

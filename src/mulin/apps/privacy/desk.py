@@ -113,7 +113,7 @@ def list_compliance_sheets(request: Request) -> HttpResponse:
 
 
 def _find_returned(request: Request, kind: str) -> Sheet | None:
-    """Return the sheet that `?from=` names, or else the last one that she has still to revise."""
+    """Return the returned compliance sheet named by `?from=`, or else the viewer's latest unrevised one."""
     rows = gate.filter_visible(Sheet.objects.filter(kind=kind, approved=False), request.viewer, "read").order_by("pk")
     if named := request.GET.get("from"):
         return next((row for row in rows if str(row.uuid) == named), None)

@@ -39,10 +39,11 @@ def _list_missing_audits(_viewer: Viewer, now: datetime) -> QuerySet[Place]:
 
 
 def filter_awaiting_revision(viewer: Viewer) -> Q:
-    """Match her returned sheets that nothing has replaced.
+    """Return the condition for the viewer's returned compliance sheets that no newer sheet has replaced.
 
-    A newer sheet on the same subject replaces one, and so does a newer audit of its year. She may have been asked to
-    change the subject, so a sheet with a new subject that she herself submits after the return counts too.
+    A newer sheet on the same subject replaces one, and so does a newer audit of its year. The author may
+    have been asked to change the subject, so a sheet with a new subject that the same author submits after
+    the return counts too.
     """
     kind, subject, pk = OuterRef("kind"), OuterRef("subject"), OuterRef("pk")
     known_subject = Exists(Sheet.objects.filter(kind=kind, subject=subject, pk__lt=pk))

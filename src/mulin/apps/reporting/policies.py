@@ -42,7 +42,7 @@ class ReportPolicy:
     """
 
     def visible(self, rows: QuerySet[Report], viewer: Viewer, purpose: str) -> QuerySet[Report]:  # noqa: ARG002
-        """Return the reports that the viewer wrote or works on, except others' reports on her own household."""
+        """Return the reports that the viewer wrote or works on, except others' reports on the viewer's household."""
         work = Q(place__in=Place.objects.filter(viewer.build_scope_filter(CARE_WORK_PERMISSION, "path")))
         if viewer.person:
             work &= ~Q(

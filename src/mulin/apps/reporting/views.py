@@ -121,7 +121,7 @@ def _serve_staff_page(request: Request, row: Report) -> HttpResponse:
 
 
 def _serve_witness_page(request: Request, row: Report) -> HttpResponse:
-    """Serve the page on which an author without a staff role reads her report and records whom she told."""
+    """Serve the page on which an author without a staff role reads a report and records who was told."""
     form = ReportMadeForm(request.POST if request.method == "POST" else None, kind=row.kind)
     if form.is_valid():
         with refusal_as_form_error(form):

@@ -140,7 +140,7 @@ def _build_loan_arrangement(
 
 
 def _find_book_obstacle(shelf: _ItemStock, loan: Loan, place: int, today: date) -> Obstacle | None:
-    """Return what keeps a book from the reader at position `place`, from 0, in her station's queue."""
+    """Return why the reader at position `place` (from 0) of a station's queue cannot get the book."""
     station, due = loan.station.facility.name, {one.copy_id: one.due_on for one in shelf.out}
     usable = [one for one in shelf.copies if one.state in {Copy.State.KEPT, Copy.State.TRAVELLING}]
     if not usable:

@@ -44,7 +44,7 @@ def _plan_erasure(person: Person) -> Iterator[ErasureOutcome]:
 
 
 def _erase_personal_data(person: Person, _by: Viewer, now: datetime) -> ErasureResult:
-    """Cancel a person's requests and anonymise all her loans; anything still borrowed stays out, unnamed."""
+    """Cancel a person's requests and anonymise all the loans; anything still borrowed stays out, unnamed."""
     hers = Loan.objects.filter(person=person)
     for loan in hers.filter(state__in=WAITING_STATES).order_by("item"):
         item = lock_item(loan.item_id)
@@ -59,7 +59,10 @@ def _list_expired_loans(now: datetime, days: int) -> QuerySet[Loan]:
 
 
 def _anonymize_loans(rows: Sequence[Loan], now: datetime) -> int:
-    """Anonymise finished loans, keeping the counts; a thing borrowed this year leaves a turn, a book nothing."""
+    """Anonymise finished loans, keeping the counts.
+
+    A loan of a thing in this year leaves a `Turn` row for fair turns; a loan of a book leaves nothing.
+    """
     turns = [loan for loan in rows if loan.state in LENT_STATES and not loan.group_id and loan.starts_at]
     Turn.objects.bulk_create(
         Turn(item_id=loan.item_id, person_id=loan.person_id, year=to_local_date(now).year)

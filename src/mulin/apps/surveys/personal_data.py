@@ -74,9 +74,10 @@ def _list_expired_answers(now: datetime, days: int) -> QuerySet[SurveyAnswer]:
 
 
 def _list_expired_invitations(now: datetime, days: int) -> QuerySet[Invitation]:
-    """Doors of a sample; how many there were is in the published results.
+    """Return the invitations of closed surveys that are past their retention period.
 
-    They stay while the results can still be published, because those count them.
+    They stay while the results can still be published, because those count them. Afterwards their number is
+    in the published results.
     """
     done = Q(survey__state=Survey.State.PUBLISHED) | ~filter_enough_answers("survey")
     return Invitation.objects.filter(done, survey__closed_at__lt=compute_retention_cutoff(now, days)).order_by("pk")

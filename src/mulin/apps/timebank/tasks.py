@@ -72,7 +72,7 @@ def _select_applications_to_decide(viewer: Viewer, _now: datetime) -> QuerySet[A
 
 
 def _select_open_settlements(viewer: Viewer, _now: datetime) -> QuerySet[Clearing]:
-    """Return the settlements that are a task: for a community until it answers, for the sub-district until done."""
+    """Return the settlements that await a community's answer or, for the sub-district, are not yet posted."""
     unsigned = Signature.objects.filter(
         clearing=OuterRef("pk"), place__path__in=list_signing_paths(viewer), signed_by=""
     )

@@ -50,7 +50,7 @@ def _verify_access_log() -> Iterator[int | Finding]:
 
 
 def _verify_tombstone(seal: LookSeal, where: str, *, still: int, removed: datetime | None) -> Iterator[Finding]:
-    """Yield a finding if a tombstone's rows still exist, or were deleted without an entry or too early."""
+    """Yield a finding if access log rows marked as deleted still exist, or went unrecorded or too early."""
     if still:
         yield Finding(where, "这一小时的查看记录已声明到期删除，却还在")
     if removed is None:

@@ -50,7 +50,7 @@ def hold_cross_server_lock(lock: int) -> Iterator[None]:
 
 
 def hold_server_token(token: int) -> None:
-    """Announce this server's token to the others by a shared lock, for as long as the connection lives."""
+    """Mark this server as running by holding a shared advisory lock on its token while the connection lives."""
     with connection.cursor() as cursor:
         cursor.execute(
             "SELECT pg_advisory_lock_shared(oid::int, %s) FROM pg_namespace WHERE nspname = current_schema()", [token]
@@ -68,7 +68,7 @@ def release_advisory_lock(lock: int, *, shared: bool = False) -> None:
 
 
 def list_server_tokens() -> set[int]:
-    """Return the tokens that the sub-district's running servers hold."""
+    """Return the tokens of the running servers, read from the advisory locks that they hold."""
     with connection.cursor() as cursor:
         cursor.execute(
             "SELECT objid::bigint FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2 AND mode = 'ShareLock'"

@@ -138,7 +138,7 @@ class _TimeReadbackField(_ParsedField, ReadbackField):
 
     @property
     def doubts_the_night(self) -> bool:
-        """Return whether a time before dawn is probably a mistake in this field."""
+        """Whether to ask the user to confirm a time before dawn, as a likely AM/PM mistake."""
         return True
 
 
@@ -150,7 +150,7 @@ class MomentField(PlannedDateMixin, _TimeReadbackField, forms.DateTimeField):
 
     @property
     def doubts_the_night(self) -> bool:
-        """Return whether a time before dawn is suspect: only when the event is planned rather than past."""
+        """Whether to ask the user to confirm a time before dawn: only for a planned event, not a past one."""
         return self.planned
 
 

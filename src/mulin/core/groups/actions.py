@@ -235,7 +235,7 @@ def appoint_without_overlap(
     holder_name: str = "",
     ends_on: date | None = None,
 ) -> Office:
-    """Appoint a person by hand, refusing a term that overlaps one they already have in that office."""
+    """Appoint a person to an office, refusing a term that overlaps one they already have in that office."""
     with transaction.atomic():
         row = Group.objects.select_for_update(no_key=True).get(pk=group.pk)
         given = appoint_to_office(

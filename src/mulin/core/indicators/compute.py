@@ -71,7 +71,7 @@ def _aggregate_cases(cases: Cases, shape: Aggregation) -> dict[str, int | None]:
 
 
 def _group_cases_by_place(cases: Iterable[Observation], top: str, estates: dict[str, str]) -> dict[str, Cases]:
-    """Group cases under the sub-district, their community, their kind of estate and their groups."""
+    """Group an indicator's observations by sub-district, community, kind of estate and population group."""
     found: dict[str, Cases] = defaultdict(list, {top: []})
     alike: dict[tuple[str, ...], Cases] = defaultdict(list)
     for case, times in Counter(cases).items():

@@ -91,7 +91,7 @@ def _sum_monthly_counts(counts: Sequence[IndicatorCount]) -> IndicatorCount:
 
 
 def _find_complementary_suppressions(sizes: dict[str, int], hidden: set[str]) -> set[str]:
-    """Return the places of a list to hide so that its total does not reveal those already hidden."""
+    """Return further places to hide, so that subtracting from a total cannot reveal a suppressed small count."""
     if sizes.get("", 0) >= MIN_SAMPLE_SIZE:  # what is left of the whole is never told, and covers them
         return set()
     counts = [min(size, MIN_SAMPLE_SIZE - 1) if place in hidden else size for place, size in sizes.items()]
@@ -191,7 +191,7 @@ class IndicatorHistory:
             return min(part for part in (good, n - good) if part) if n and one.shape is Aggregation.ASKED else n
 
         def listed(places: Iterable[str], beside: Iterable[str] = ()) -> dict[str, int]:
-            """Their sizes, and under "" that of what is left of the whole."""
+            """Return the smallest group of each place, and under "" that of the remainder of the total."""
             cells = {place: count[place] for place in places}
             named = [*cells.values(), *(count[place] for place in beside)]
             rest = size(count[top].good - sum(it.good for it in named), count[top].n - sum(it.n for it in named))

@@ -61,7 +61,7 @@ class JobRun:
         return self._clock()
 
     def report_counters(self, **figures: Any) -> None:
-        """Report counters of the job; they are saved at the end of the next step or of the job."""
+        """Set the job's result counters; they are saved at the end of the next step or of the job."""
         payloads.serialize_job_data(figures)
         self._told.update(figures)
 

@@ -25,7 +25,7 @@ from mulin.core.registry import Registry
 
 @dataclass(frozen=True)
 class AgendaTopics:
-    """Agenda items as (number of the meeting, order), and the register numbers they are about."""
+    """A set of agenda items, each as (meeting number, order), and the register numbers they are about."""
 
     place_path: str
     items: tuple[tuple[str, int], ...]
@@ -80,7 +80,8 @@ def list_meeting_recipients(
 ) -> list[Recipient]:
     """List everybody concerned by the given agenda items or further register numbers, each once.
 
-    Bare names are left out: a worker has to search for them, which is asked of her only for the date.
+    People known only by name are left out: a worker has to search for them, which is worth it only
+    to tell them the meeting's date.
     """
     return [one for one in _list_concerned(meeting, state, orders, numbers) if not one.draft.number.startswith(BY_NAME)]
 

@@ -1,4 +1,4 @@
-"""Drafts awaiting a meeting of their owners. Each supplies its own motion, and only that motion binds it."""
+"""The registry of draft documents that await a meeting's vote; each supplies the motion that can adopt it."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ class DraftProposal:
 
 @dataclass(frozen=True)
 class DraftNextStep:
-    """The next step on a draft whose resolution is in force."""
+    """The next step on a draft document once the resolution on it is in force."""
 
     label: str
     href: str

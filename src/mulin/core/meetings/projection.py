@@ -89,7 +89,7 @@ def _compute_preparation_deadline(state: rules.MeetingState) -> date | None:
 
 
 def save_meeting_state(writer: RegisterWriter, meeting: Meeting, state: rules.MeetingState) -> None:
-    """Save a meeting's folded state to its own columns and to its thread's summary fields."""
+    """Save a meeting's computed state to its own columns and to its thread's summary fields."""
     columns = _build_meeting_columns(state) | {
         "prepare_by": _compute_preparation_deadline(state)
     }  # only a reminder, which older rows lack

@@ -37,7 +37,10 @@ def list_meeting_bookings(rooms: Collection[int], first: datetime, last: datetim
 
 
 def need_open(room: str, place_path: str, day: date) -> None:
-    """Refuse the name of a closed room. It would pass for a typed name, and people would be called to it."""
+    """Refuse the name of a room that is closed on the given day.
+
+    It would otherwise pass for a freely typed room name, and people would be invited there.
+    """
     closed = Facility.objects.filter(name=room, place_path__startswith=place_path, ends_on__lt=day)
     if closed.exists() and bookings.find_room_by_name(room, place_path, day) is None:
         raise Refusal(_("%(room)s那一天不能用，请换个地方。") % {"room": room})

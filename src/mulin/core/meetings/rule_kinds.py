@@ -1,4 +1,4 @@
-"""Kinds of dated rules, of meetings or of an app, that share the table, pages and form of procedures.
+"""The registry of kinds of versioned rules, which share the model, pages and form of meeting procedures.
 
 Rules are frozen dataclasses with `code`, `starts_on`, `held_in`, `sources`, `name`, `source(name)` and `facts()`.
 An app's shipped rules have no row, and the rows of its later versions have no kind of meeting.

@@ -160,7 +160,7 @@ def build_notification(
 
 
 def route_notifications(messages: Sequence[tuple[Addressee, Notification]], now: datetime) -> None:
-    """Set each notification's channel and send time, without saving; no digest is held until it is stale."""
+    """Set each notification's channel and send time, without saving; none waits for a digest past its expiry."""
     known = _load_contact_preferences(draft for draft, _row in messages)
     for draft, row in messages:
         kind = kinds.get_notification_kind(row.kind)
@@ -235,12 +235,12 @@ def switch_to_wechat_notifications(*, person: Person, openid: str, by: Viewer, n
 
 
 def encode_shown_message_ids(rows: Iterable[Notification]) -> str:
-    """Return the short ids of the messages that a page shows, joined for the `said` parameter."""
+    """Return the joined short ids of the notifications on a page, so that only those are marked delivered."""
     return "-".join(row.uuid.hex[:SHORT_ID_LENGTH] for row in rows)
 
 
 def _mark_shown_messages_heard(rows: QuerySet[Notification], said: str, outcome: str, by: Viewer, now: datetime) -> int:
-    """Mark the messages that a page showed as heard, even if lapsed since, but none that came later."""
+    """Mark the notifications that a page showed as delivered, even if expired since, but no later ones."""
     names = set(said.split("-"))
     unheard = rows.exclude(outcome__in=DELIVERED_OUTCOMES).order_by("pk")
     shown = [row for row in unheard if row.uuid.hex[:SHORT_ID_LENGTH] in names]
@@ -286,7 +286,7 @@ def close_pending_notifications(*, number: str, by: Viewer, now: datetime) -> No
 
 
 def withdraw_news(*, number: str, about: str, now: datetime) -> None:
-    """Let the waiting messages to the person behind `number` about one subject lapse."""
+    """Cancel the pending notifications about one subject for the recipient with this register number."""
     delivery_records.lapse_waiting(Notification.objects.filter(number=number, about=about), now)
 
 

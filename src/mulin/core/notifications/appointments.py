@@ -29,7 +29,7 @@ _styles: Registry[str, DateWordingStyle] = Registry()
 
 @dataclass(frozen=True)
 class AppointmentSubject:
-    """The thing that dates belong to; `nothing_left` means that none of them takes place after this change."""
+    """The meeting, activity or visit that dates belong to; `nothing_left` means all of them are cancelled."""
 
     about: str
     style: DateWordingStyle
@@ -158,7 +158,7 @@ class _RecipientDates:
                 self.dates[key] = _add_believed_slots(date, [date.holds]) if may_have_arrived else date
 
     def apply_date_change(self, change: DateChange, now: datetime) -> None:
-        """Give one date its new value, keeping every value that the recipient may still believe."""
+        """Apply a date change, remembering every earlier time that the recipient may still think is valid."""
         date = self.dates.get(change.key) or DateBelief((change.before,), change.before)
         if self.subject.style.agreed and not any(slot and slot.over_at > now for slot in date.known):
             date = _add_believed_slots(date, [date.holds])
@@ -171,7 +171,7 @@ class _RecipientDates:
         self.changed = True
 
     def build_message(self, now: datetime) -> Notification:
-        """Return the recipient's new message; one with nothing to say is created lapsed, only to store the dates."""
+        """Build the recipient's new notification; with nothing to say it is created expired, to store the dates."""
         wording, subject = _word_subject_dates(self.subject, self.dates, now), self.subject
         ahead = [slot for date in self.dates.values() for slot in date.slots if slot.over_at > now]
         details = MessageDetails(

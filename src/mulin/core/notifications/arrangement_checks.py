@@ -1,4 +1,4 @@
-"""The registry of arrangements and their dependencies, and the check that each can be kept. See docs/deadlines.md."""
+"""The registry of promised appointments and services, and the check that each can be kept. See docs/deadlines.md."""
 
 from __future__ import annotations
 
@@ -69,7 +69,7 @@ class Arrangement:
 
 @dataclass(frozen=True)
 class ArrangementWatch:
-    """One app's arrangements; their setbacks become the task `name` for holders of the permission `verb`.
+    """An app's source of arrangements to check; one that cannot be kept becomes a task for holders of `verb`.
 
     `list_arrangements(now)` only reads, in a fixed number of queries.
     """
@@ -147,7 +147,7 @@ def build_opening_hours_obstacle(title: str, room: str) -> Obstacle:
 
 
 def build_opening_hours_all_clear(title: str, room: str) -> dict[str, MessageWording]:
-    """Return the all-clear after an opening-hours warning; it avoids "as usual", as the date may have moved."""
+    """Return the message that lifts an opening-hours warning; it avoids "as usual", as the date may have moved."""
     text = f"“{title}”：{room}到时候开门，请按最近通知的时间来。"
     return {Cause.ROOM_HOURS: MessageWording(text, ShortMessage("场地开门，请按最近通知的时间来", title=title))}
 
@@ -226,7 +226,7 @@ def _identify_recipient(message: Notification) -> int | str:
 
 
 def _list_invited_after_warning(warnings: list[Notification], link: str) -> set[int | str]:
-    """Return the people who got a date for the same event after a warning, and may think it is lifted."""
+    """Return the people who were sent an event's date after a warning about it, and may think it is lifted."""
     warned_at = {_identify_recipient(message): message.done_at for message in warnings if message.done_at}
     theirs = Q(person__in={one.person_id for one in warnings}) | Q(number__in={one.number for one in warnings})
     dated = Notification.objects.filter(theirs, link=link, outcome__in=DELIVERED_OUTCOMES)
@@ -285,7 +285,7 @@ def _sync_setback_messages(row: Setback, one: Arrangement, now: datetime) -> Non
 
 
 def mark_setback_handled(*, setback: Setback, by: Viewer, now: datetime) -> None:
-    """Remove a setback from the tasks although its cause remains; a new cause makes it a task again."""
+    """Take an arrangement's setback off the task list although its cause remains; a new cause brings it back."""
     if not gate.has_permission(by, "handle", setback):
         raise Http404
     Setback.objects.filter(pk=setback.pk, handled_at=None).update(handled_at=now)

@@ -55,7 +55,7 @@ class FittingBackend(Protocol):
     """A gateway back end that knows how much its templates can carry."""
 
     def fit(self, message: Message) -> Message:
-        """Return the message as it would be sent; its `whole` says whether nothing was left out."""
+        """Return the message as fitted to a template; its `whole` flag is false if anything was left out."""
 
 
 @runtime_checkable

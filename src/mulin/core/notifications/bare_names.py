@@ -1,7 +1,7 @@
-"""Addressing somebody whom a list knows only by name, such as an unregistered candidate.
+"""Notifying somebody whom a list knows only by name, such as an unregistered candidate.
 
-Her messages go to the call list as unreachable, which makes them a task. They hold the uuid of her line, not her
-name, so two people of one name stay apart and no record of a person is made.
+The messages go to the call list as unreachable, which makes them a task. They hold the uuid of the
+list's line, not the name, so two people of one name stay apart and no person record is made.
 """
 
 from __future__ import annotations
@@ -22,22 +22,22 @@ _sources: Registry[str, FindNames] = Registry()
 
 
 def register(app: str, find_names: FindNames) -> None:
-    """Register an app's function that returns the uuid and name of those of the given lines that are its own."""
+    """Register an app's function that looks up the names on its own list lines, given their uuids."""
     _sources.add(app, find_names)
 
 
 def encode_line(line: UUID) -> str:
-    """Return the number under which a line's messages are listed; in hex a uuid would not fit the column."""
+    """Return the recipient number for a list line's uuid, in base64 because hex would not fit the column."""
     return BY_NAME + urlsafe_b64encode(line.bytes).decode().rstrip("=")
 
 
 def address_line(line: UUID, place_path: str) -> Addressee:
-    """Return the name on a line as an addressee, to be reached by the workers of the given place."""
+    """Return an addressee for a person known only by a name on a list, reached by the given place's workers."""
     return Addressee(encode_line(line), None, place_path)
 
 
 def find_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
-    """Return the name behind each number that stands for a line; a line that is gone still gets a row."""
+    """Return a contact for each recipient number that encodes a list line, even if the line was deleted."""
     lines = {UUID(bytes=urlsafe_b64decode(f"{one[1:]}==")): one for one in numbers if one.startswith(BY_NAME)}
     names = {line: name for find in _sources.values() for line, name in find(lines)} if lines else {}
     return {number: Contact(names.get(line) or _("已移出名单的人"), "", "", line) for line, number in lines.items()}

@@ -1,4 +1,4 @@
-"""Pure functions that word a change of dates, by comparing what a person may believe with what is true."""
+"""Pure functions that describe a change of dates, by comparing what a person was told with the current dates."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ class Slot:
 
 @dataclass(frozen=True)
 class DateBelief:
-    """One date: every value that the recipient may believe, and the true one; None means cancelled.
+    """One appointment: every time the recipient may have been told, and the current one (None if cancelled).
 
     `back` says that the recipient has heard of this date before.
     """
@@ -72,7 +72,7 @@ class Phrase(NamedTuple):
 
 @dataclass(frozen=True)
 class DateWordingStyle:
-    """An app's phrases for its dates; `moved` and `new` stand in for a missing `relocated` or `kept`.
+    """An app's sentence templates for date changes; `moved` and `new` replace a missing `relocated` or `kept`.
 
     With `agreed`, the recipient may know of a date before any message, so its cancellation is always sent.
     With `asks_again`, a date that was moved and moved back is sent too, because the answer to it has lapsed.
@@ -219,7 +219,7 @@ def _build_short_form(sentences: Sequence[_Sentence], news: str, title: str, not
 def compose_date_message(
     style: DateWordingStyle, title: str, dates: Mapping[str, DateBelief], now: datetime, *, nothing_left: bool = False
 ) -> MessageWording | None:
-    """Return the text that a recipient needs now, or None if the believed dates are correct or past."""
+    """Return the text telling a recipient of changed dates, or None if the known dates are right or past."""
     chosen = [(entry, one) for entry in dates.values() if (one := _choose_sentence(style, entry, now))]
     if not chosen:
         return None

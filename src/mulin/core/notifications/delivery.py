@@ -74,7 +74,7 @@ def deliver_notifications(work: JobRun) -> None:
 
 
 def _claim_for_sending(group: list[Notification], now: datetime) -> list[Notification]:
-    """Count a try and schedule the next, so that no other job worker takes the rows and a crash loses none."""
+    """Count a send attempt and schedule the next, so that no other process takes the rows and a crash loses none."""
     if rules.skip_quiet_hours(now) != now:
         return []
     # read again: what the person withdrew meanwhile, or wants by another way, is not sent
@@ -143,7 +143,7 @@ def _send_message_group(group: list[Notification], now: datetime) -> None:
 
 
 def _record_send_result(rows: list[Notification], message: Message, now: datetime) -> None:
-    """Mark rows as sent; those cut short, or with older news still on a worker's list, go to the worker."""
+    """Mark notifications as sent; hand to a worker those cut short or with an older one still on the call list."""
     listed = Notification.objects.filter(
         person=rows[0].person_id, done_at=None, way__in=MANUAL_CHANNELS, pk__lt=rows[-1].pk
     )

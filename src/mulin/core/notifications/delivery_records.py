@@ -56,11 +56,11 @@ def mark_pending_as_delivered(rows: QuerySet[Notification], *, outcome: str, by_
 
 
 def lapse_waiting(rows: QuerySet[Notification], now: datetime) -> int:
-    """Take those of the messages that still wait off the list, unheard; return their number."""
+    """Mark the given notifications as expired if they are still pending, and return how many were."""
     return rows.filter(done_at=None).update(done_at=now, outcome=Notification.Outcome.LAPSED)
 
 
 def lapse_outdated_rows(rows: Sequence[Notification], current: Sequence[Notification], now: datetime) -> int:
-    """Mark as lapsed the pending notifications that are not among `current`; return their number."""
+    """Expire the pending notifications that are not among `current`, and return how many there were."""
     stale = {row.pk for row in rows} - {row.pk for row in current}
     return lapse_waiting(Notification.objects.filter(pk__in=stale), now) if stale else 0

@@ -1,4 +1,4 @@
-"""Addressing a person or a unit that has no register number of its own in the affair.
+"""Addressing a notification to a person or unit that has no register number of its own for the subject.
 
 The call list identifies each row by a number, so one is derived here from the person's or unit's uuid.
 """

@@ -1,4 +1,4 @@
-"""Notifications when a resident dies or leaves: none to that person; dependants hear through the `Messenger`."""
+"""Notifications when a resident dies or moves away: none go to that person, and those affected are informed."""
 
 from __future__ import annotations
 

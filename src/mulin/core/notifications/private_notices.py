@@ -33,7 +33,7 @@ def format_arrangement_reference(prefix: str, uuid: UUID) -> str:
 def queue_personal_notes(
     notes: Sequence[PersonalNote], *, now: datetime, by: Viewer = SYSTEM, rung: bool = False, gone_too: bool = False
 ) -> None:
-    """Queue notes for current residents other than the actor; `rung` means the actor has just made the calls.
+    """Queue personal notifications for current residents except the actor; `rung` marks the calls as made.
 
     With `gone_too`, a note for a person recorded as departed is held in case that record is reverted.
     """
@@ -68,7 +68,7 @@ def mark_told_by_worker(about: Sequence[str], *, by: Viewer, now: datetime) -> N
 
 
 def withdraw_pending_notes(about: Sequence[str], *, now: datetime, kind: str = "") -> None:
-    """Do not pass on what still waits about these, or only that `kind` of it. Dates are left to `appointments`."""
+    """Cancel pending notifications about these references, optionally of one `kind`, except date messages."""
     rows = Notification.objects.filter(about__in=about).exclude(kind__startswith=DATE_KIND_PREFIX)
     delivery_records.lapse_waiting(rows.filter(kind=kind) if kind else rows, now)
 

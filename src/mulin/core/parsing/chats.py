@@ -88,17 +88,17 @@ def _parse_chat_timestamp(found: re.Match[str], day: date | None, now: datetime)
 
 
 def is_system_line(line: str) -> bool:
-    """Whether the chat program wrote this line: somebody joined, or took a message back."""
+    """Return whether a chat line is a system notice, such as a member joining or a message being recalled."""
     return _SYSTEM.fullmatch(line.strip()) is not None
 
 
 def is_stamp(line: str) -> bool:
-    """Whether the line holds only a time, with or without its day."""
+    """Return whether a chat line holds only a time, with or without a date."""
     return _STAMP_ALONE.fullmatch(normalize_input(line)) is not None
 
 
 def _is_exact(found: re.Match[str]) -> bool:
-    """Programs write the year or the second; people do not."""
+    """Return whether a timestamp has a year or seconds, which chat programs write and people do not."""
     return bool(found["year"] or found["late_year"] or found["second"])
 
 
@@ -112,15 +112,15 @@ def _match_message_header(line: str, *, any_name: bool = False) -> re.Match[str]
 
 
 def read_speaker(line: str) -> str:
-    """The name in a line that a program put above a message, with its exact time; empty for any other line."""
+    """Return the speaker's name from a message header with a full timestamp, or "" for any other line."""
     found = _match_message_header(normalize_input(line))
     return _WECOM.sub("", found["name"]) if found and _is_exact(found) and not found.groupdict().get("words") else ""
 
 
 def _split_lines(text: str) -> tuple[list[str], set[int]]:
-    """The lines that say something, and the positions of those that begin a paragraph.
+    """Return a pasted chat's non-blank lines, and the positions of those that begin a paragraph.
 
-    The desktop program puts the name on one line and the moment on the next; these two are joined.
+    The desktop program puts the name on one line and the time on the next; these two are joined.
     """
     written = [line.strip() for line in text.splitlines()]
     lines = [line for line in written if line]
@@ -148,15 +148,15 @@ def _parse_speaker_line(line: str, *, inline: bool) -> ChatMessage | None:
 
 
 def _get_layout(found: re.Match[str]) -> str:
-    """How a head writes its day, without the figures: 0-0 or 0月0."""
+    """Return the layout of a message header's date with its digits zeroed: 0-0 or 0月0."""
     return re.sub(r"\d+", "0", found.string[found.start("year" if found["year"] else "month") : found.end("day")])
 
 
 def _find_message_headers(lines: list[str], begins: set[int]) -> dict[int, re.Match[str]]:
-    """The lines that give a speaker and a time, by position.
+    """Return the chat lines that give a speaker and a time, by position.
 
-    A message may end in a time too. So a line is text if it follows a head or writes its day unlike the heads,
-    unless only a program would write so. A copied picture may leave a head without any text.
+    A message may end in a time too. So a line is text if it follows a header or writes its date unlike
+    the headers, unless only a program would write so. A copied picture may leave a header without text.
     """
     heads: dict[int, re.Match[str]] = {}
     last: re.Match[str] | None = None
@@ -183,7 +183,7 @@ def _parse_date_divider(line: str, now: datetime) -> date | None:
 
 
 def _append_message_text(messages: list[ChatMessage], line: str, at: datetime | None = None) -> None:
-    """Add a line to the last speaker's words; what the program said is nobody's."""
+    """Append a line to the last speaker's message; a system notice becomes a message without a speaker."""
     if messages and messages[-1].name and not (messages[-1].lines and is_system_line(line)):
         messages[-1].lines.append(line)
     else:

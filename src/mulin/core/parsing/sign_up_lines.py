@@ -1,4 +1,4 @@
-"""Reading who comes from one line of a 接龙, or from a nickname in a group: names, door, telephone and size."""
+"""Parsing one line of a chat sign-up list (接龙), or a group nickname, into names, door, phone and party size."""
 
 from __future__ import annotations
 
@@ -69,7 +69,7 @@ _AND = re.compile(r"[、,/&+]|(?<=[一-鿿]{2}) ?[和与跟及] ?(?=[一-鿿]{2}
 
 @dataclass(frozen=True)
 class Party:
-    """What one line says of who comes. `words` are names and nicknames, in order; `doubt` says why to ask.
+    """The people signed up by one line; `words` are names and nicknames, and `doubt` is why to ask a worker.
 
     `names` are those of the words that look like whole names, if there are several.
     """
@@ -85,6 +85,7 @@ class Party:
 
 
 def _take(pattern: re.Pattern[str], text: str) -> tuple[re.Match[str] | None, str]:
+    """Return a pattern's first match, and the text without it."""
     found = pattern.search(text)
     return found, f"{text[: found.start()]} {text[found.end() :]}" if found else text
 
@@ -94,7 +95,7 @@ def _read_counts(found: re.Match[str] | None) -> int:
 
 
 def _read_size(text: str) -> tuple[int, str]:
-    """The size of the party, and the rest of the text. A total that is written out wins over what is added up."""
+    """Return the party's size and the remaining text; a stated total wins over the sum of its parts."""
     family, text = _take(_ADULTS_AND_CHILDREN, text)
     more, text = _take(_MORE, text)
     pair, text = _take(_PAIR, text)
@@ -105,17 +106,17 @@ def _read_size(text: str) -> tuple[int, str]:
 
 
 def is_like_a_name(word: str) -> bool:
-    """Whether a word is a common family name with one or two characters behind it."""
+    """Return whether a word is a common Chinese surname followed by one or two characters."""
     return _NAME.fullmatch(word) is not None
 
 
 def begins_like_a_name(word: str) -> bool:
-    """Whether a word begins with a common family name."""
+    """Return whether a word begins with a common Chinese surname and at least one more character."""
     return _NAME.match(word) is not None
 
 
 def _take_door(text: str) -> tuple[str, str]:
-    """The door and the rest. A nickname often has the door already, so its repetition goes too."""
+    """Return the door in a text and the remaining text, also removing a repetition of it from a nickname."""
     door, text = _take(_DOOR, text)
     again, rest = _take(_DOOR, text)
     if (
@@ -129,7 +130,7 @@ def _take_door(text: str) -> tuple[str, str]:
 
 
 def _read_words(text: str) -> tuple[tuple[str, ...], bool]:
-    """The words, and whether they are names joined by 、 or 和."""
+    """Return a sign-up line's words, and whether they are several names joined by 、 or 和."""
     text = _SPACED_NAME.sub(r"\1\2\3", _FILLER.sub(" ", text))
     parts = [part.strip() for part in _AND.split(text) if part.strip()]
     words = tuple(dict.fromkeys(_WORD.findall(" ".join(parts))))
@@ -139,7 +140,7 @@ def _read_words(text: str) -> tuple[tuple[str, ...], bool]:
 
 
 def read_party(line: str) -> Party:
-    """Read one line of a list, or a group nickname.
+    """Parse one line of a chat sign-up list, or a group nickname.
 
     >>> party = read_party("5幢302 王阿姨🌹 2人 138 0000 1234")
     >>> party.words, party.door, party.phone, party.size

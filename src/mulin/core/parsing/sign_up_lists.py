@@ -70,7 +70,7 @@ class SignUpList:
 
 @dataclass
 class _Line:
-    """A line as it was `written`, and as `text` without its number. One that is `aside` is no sign-up."""
+    """A pasted line as `written`, and as `text` without its number; `aside` marks one that is no sign-up."""
 
     written: str
     number: int | None
@@ -80,18 +80,18 @@ class _Line:
 
     @property
     def is_sentence(self) -> bool:
-        """Whether it reads like a heading or a rule."""
+        """Whether the line reads like a heading or a rule rather than a sign-up."""
         return bool(_SENTENCE.search(self.text) or _HEADING.match(self.text)) and not self.has_door
 
     @property
     def is_personal(self) -> bool:
-        """Whether it has a door, a telephone, or little more than a name."""
+        """Whether the line has a door, a telephone number, or little more than a name."""
         party = read_party(self.text)
         return self.has_door or bool(party.phone) or (len(party.words) < 3 and any(map(is_like_a_name, party.words)))
 
     @property
     def has_door(self) -> bool:
-        """Whether it has a building and a door; a number alone may be a sum or a year."""
+        """Whether the line has a building and a door; a number alone may be a sum or a year."""
         return bool(re.search(r"\d\D+\d{3}", read_party(self.text).door))
 
 
@@ -110,7 +110,7 @@ def _split_run_on_entries(line: str) -> list[str]:
 
 
 def _split_numbers(written: list[str]) -> list[_Line]:
-    """Take off each line's running number. In 5 201 it is a building, unless the line above has the number 4."""
+    """Split the list number off each line; in "5 201" the 5 is a building unless the previous number is 4."""
     lines, last = [], 0
     for line in written:
         text = normalize_input(line)
@@ -124,7 +124,7 @@ def _split_numbers(written: list[str]) -> list[_Line]:
 
 
 def _list_speakers(lines: list[_Line]) -> dict[int, str]:
-    """Who speaks below each line that ends the head of a copied message. All lines of a head are set aside."""
+    """Return speakers' names by the position of their message header, and mark headers as no sign-ups."""
     loose = {at: line for at, line in enumerate(lines) if line.number is None}
     named = {
         at: line.text[:-1]
@@ -146,7 +146,7 @@ def _list_speakers(lines: list[_Line]) -> dict[int, str]:
 
 
 def _mark_messages(lines: list[_Line]) -> None:
-    """Set aside what the chat program wrote, and give a loose message such as 我也去 the name of its speaker."""
+    """Mark system notices as no sign-ups, and prefix a message such as 我也去 with its speaker's name."""
     speakers = _list_speakers(lines)
     for at, line in enumerate(lines):
         if line.number is not None or line.aside:
@@ -158,7 +158,7 @@ def _mark_messages(lines: list[_Line]) -> None:
 
 
 def _split_runs(lines: list[_Line]) -> list[tuple[list[_Line], list[_Line]]]:
-    """Part the paste where the numbers start again: each run of numbers with the lines above it."""
+    """Split pasted lines where the numbering restarts, pairing each numbered run with the lines above it."""
     runs: list[tuple[list[_Line], list[_Line]]] = []
     loose: list[_Line] = []
     last = 0
@@ -178,7 +178,7 @@ def _split_runs(lines: list[_Line]) -> list[tuple[list[_Line], list[_Line]]]:
 
 
 def _continue_lines(run: list[_Line]) -> None:
-    """Join to an entry the lines below it that only add her door, telephone or party, or fill an empty number."""
+    """Join to a sign-up the lines below it that only add a door, phone or party size, or fill an empty number."""
     above = None
     for line in list(run):
         if above and line.number is None and not (line.aside or above.aside or line.is_sentence):
@@ -193,7 +193,7 @@ def _continue_lines(run: list[_Line]) -> None:
 
 
 def _are_rules(above: list[_Line], run: list[_Line]) -> bool:
-    """Whether a run of numbers that stands above another only numbers its rules."""
+    """Return whether a numbered run of lines lists an event's rules rather than sign-ups."""
     numbered = [line for line in run if line.number is not None and line.text]
     if any(line.is_personal and not line.is_sentence for line in numbered):
         return False
@@ -203,7 +203,7 @@ def _are_rules(above: list[_Line], run: list[_Line]) -> bool:
 
 
 def _mark_heading(above: list[_Line], run: list[_Line], *, first: bool) -> None:
-    """Set aside the heading of a run. A line with a door may be a sign-up wherever it stands."""
+    """Mark the heading of a numbered run as no sign-up; a line with a door may be a sign-up anywhere."""
     missing = (run[0].number or 1) - 1 if run else 0  # whoever wrote above number 3 may be 1 and 2
     for at, line in enumerate(reversed(above)):
         line.aside |= line.is_sentence or (first and at >= missing and not line.has_door)
@@ -227,7 +227,7 @@ def _list_entries(lines: list[_Line]) -> list[SignUpLine]:
 
 
 def parse_sign_up_list(text: str) -> SignUpList:
-    r"""Read a pasted list. In one without numbers, every line that is not a heading is an entry.
+    r"""Parse a pasted chat sign-up list; without numbers, every line that is not a heading is an entry.
 
     A line that a later copy of the list repeats counts once.
 

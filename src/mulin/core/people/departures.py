@@ -123,7 +123,7 @@ def record_return(people: Iterable[Person], *, by: Viewer, now: datetime) -> Non
 
 
 def find_unended_rows(link: PersonLink, now: datetime) -> QuerySet[Any] | None:
-    """Return a link's rows that are still active although their person has gone; None if they need not end."""
+    """Return the rows of a foreign key that are still active though their person left; None if they may stay."""
     if link.running is None or link.died is not OnDeparture.ENDS:
         return None
     gone = Q(**{f"{link.column}__left_on__isnull": False, f"{link.column}__merged_into": None})

@@ -79,7 +79,7 @@ def build_too_many_matches_refusal(typed: str) -> Refusal:
 
 
 def resolve_person_or_ask(form: forms.Form, name: str, found: Sequence[Person], *, sure: bool) -> Person:
-    """Return the person that a submitted field means, out of those found.
+    """Return the person a submitted form field means, out of the candidates; if uncertain, the form asks.
 
     If that is not certain, add a choice below the field and raise a `Refusal`.
     """

@@ -38,7 +38,7 @@ def register_activity_source(name: str, source: Callable[[datetime], QuerySet[An
 
 
 def register_namesake_check(name: str, find_keys: Callable[[], QuerySet[Any, Any]]) -> None:
-    """Register an app's query for the keys of guests whom it asks staff about itself, so nobody is asked twice."""
+    """Register an app's query for the guests whose resident namesakes the app itself asks staff about."""
     _namesake_checks.add(name, find_keys)
 
 

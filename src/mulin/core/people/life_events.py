@@ -76,7 +76,7 @@ def build_unchanged_link(key: str, why: str, merged: OnMerge = OnMerge.MOVES) ->
 
 
 def build_dormant_link(key: str, why: str, merged: OnMerge = OnMerge.MOVES) -> PersonLink:
-    """Declare a foreign key whose rows are ignored while the person is gone, as its queries check `left_on`."""
+    """Declare a foreign key to a person whose rows stay but are ignored after a departure, by `left_on`."""
     return PersonLink(
         key=key, left=OnDeparture.RESTS, died=OnDeparture.RESTS, back=OnUndo.UNTOUCHED, merged=merged, why=why
     )
@@ -89,7 +89,7 @@ def build_ending_link(
     merged: OnMerge = OnMerge.MOVES,
     once: tuple[str, ...] = (),
 ) -> PersonLink:
-    """Declare a foreign key whose rows end on a move or death, and are restored if that was a mistake."""
+    """Declare a foreign key to a person whose rows end on a move or death, and are restored by an undo."""
     gone = OnDeparture.ENDS
     return PersonLink(
         key=key, left=gone, died=gone, back=OnUndo.RESTORED, merged=merged, why=why, running=running, once=once
@@ -173,7 +173,7 @@ class DepartureUndoContext:
     replaced: set[str] = field(default_factory=set)
 
     def exclude_from_restore(self, rows: QuerySet[Any]) -> None:
-        """Exclude these rows from being restored."""
+        """Exclude rows from being restored when the departure is undone."""
         for label, _name, _new, changed in self.steps:
             if label == get_stored_label(rows.model):
                 for _old, keys in changed:
@@ -242,7 +242,7 @@ def list_person_links() -> Iterator[PersonLink]:
 
 
 def fill_vacancy(subject: str) -> bool:
-    """End the task of finding a successor: there is one, or none is needed any more. Gives whether one was sought.
+    """Close the task of finding a successor for a post, and return whether there was such a task.
 
     Where two people left the same post, one successor ends one task.
     """

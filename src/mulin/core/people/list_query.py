@@ -1,4 +1,4 @@
-"""The query string of the residents' list, turned into its rows, its filters and the uncounted people."""
+"""Parsing the query string of the residents' list into its filters, its rows and the people who lack data."""
 
 from __future__ import annotations
 

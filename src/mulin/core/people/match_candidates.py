@@ -70,7 +70,7 @@ class CandidateIndex:
 
 
 def _list_similarity_keys(one: PersonInRow | RegisteredPerson) -> Iterator[str]:
-    """Yield the keys of which two differently named people at one door must share one to match.
+    """Yield a person's index keys for finding the same person under another name at one door.
 
     That is the number; year and telephone; or one of the two with the name, whole or without one of its characters.
 

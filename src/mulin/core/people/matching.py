@@ -167,7 +167,7 @@ def _build_match_result(fits: list[_ScoredCandidate], *, sure: bool = True) -> M
 def _choose_among_weak_matches(
     said: PersonInRow, likely: list[_ScoredCandidate], asked: list[_ScoredCandidate], *, alone: bool
 ) -> MatchResult:
-    """Without an agreeing door or phone, match only if both the person and the row are the sole namesake."""
+    """Choose among candidates with no agreeing door or phone: a match needs a name unique on both sides."""
     same_name = [fit for fit in asked if fit.one.name == said.name]
     certain = {fit.one.pk for fit in likely}
     if len(certain) == 1 and (alone or said.same) and {fit.one.pk for fit in same_name} <= certain:

@@ -30,7 +30,7 @@ def build_delegate_vacancy_key(principal: Person) -> str:
 
 
 def _list_active_delegations(now: datetime) -> QuerySet[Delegation]:
-    """Return the delegations that can still be ended; one that ends on its first day cannot end sooner."""
+    """Return the delegations that are still in force and whose end can be brought forward."""
     return Delegation.objects.filter(
         Q(ends_on=None) | Q(ends_on__gt=to_local_date(now)) & Q(ends_on__gt=F("starts_on"))
     )

@@ -27,7 +27,7 @@ def _resolve_merge_conflicts(work: MergeContext) -> None:
 
 
 def _keep_one_certificate(work: MergeContext) -> None:
-    """Keep the fuller of two certificates for one course; verifying the other number then reports that."""
+    """Keep the fuller of two certificates for one course, leaving the other with the merged-away record."""
     rows = list(Proof.objects.filter(person__in=(work.kept, work.other), thread__isnull=False).order_by("pk"))
     latest = {(row.thread_id, row.person_id): row for row in rows}
     for row in rows:

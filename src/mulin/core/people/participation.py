@@ -1,4 +1,4 @@
-"""The count of distinct residents who took part in anything; apps name them, and only totals leave here."""
+"""The indicator of distinct residents who took part in anything; apps supply them, and only totals are returned."""
 
 from __future__ import annotations
 

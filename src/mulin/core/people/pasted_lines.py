@@ -70,7 +70,10 @@ def _lives_at(person: Person, door: str) -> bool:
 
 
 def _has_other_name(party: Party, person: Person, *, confirmed: bool) -> bool:
-    """Whether a word may mean somebody else. WeChat puts the nickname first, and one like 岁月静好 means nobody."""
+    """Return whether a sign-up line has a word that may name somebody other than the matched resident.
+
+    WeChat puts the nickname first, and one like 岁月静好 names nobody.
+    """
     at = [build_name_key(word) for word in party.words].index(person.name_key)
     return any(not word.isascii() or not confirmed for word in party.words[at + 1 :]) or any(
         _LIKE_A_NAME.fullmatch(word)

@@ -70,13 +70,13 @@ class NewPastedLine:
 
     @property
     def named_guests(self) -> list[str]:
-        """Those of several names on the line that no resident has."""
+        """The names on a line with several names that match no resident."""
         residents = {one.name_key for one in self.match.candidates}
         return [name for name in self.entry.party.names if build_name_key(name) not in residents]
 
     @property
     def everybody(self) -> list[Person | GuestDetails]:
-        """Each of several people whom the line names; nobody if it names one, or somebody with a namesake."""
+        """All the people of a line that names several; empty if it names one, or a resident with a namesake."""
         said = self.entry.party
         words = {build_name_key(word) for word in said.words}
         residents = [one for one in self.match.candidates if one.name_key in words]
@@ -87,7 +87,7 @@ class NewPastedLine:
         return people if len(people) > 1 and len({one.name_key for one in residents}) == len(residents) else []
 
     def build_party(self, answer: str, size: int) -> list[Person | GuestDetails]:
-        """Return the people whom an answer means, filled up to `size` with the line's other names, then unnamed."""
+        """Return the people to sign up for the worker's answer, padded to `size` with other names, then companions."""
         said = self.entry.party
         party: list[Person | GuestDetails] = [one for one in self.match.candidates if str(one.uuid) == answer]
         if answer == ALL_NAMED:
@@ -124,7 +124,7 @@ def _compute_line_keys(entries: Sequence[SignUpLine]) -> list[str]:
 
 
 def _explain_doubt(entry: SignUpLine, *, numbered: bool) -> str:
-    """Why a line may be no sign-up for this list, whomever it names."""
+    """Return why a pasted line may not be a sign-up for this list, or ""."""
     if entry.begins_list:
         return _("序号从这里重新开始。下面如果是别的活动的名单，请在“修改粘贴的内容”里删掉。") + entry.party.doubt
     return entry.party.doubt or (_("这一行没有序号，可能不是报名。") if numbered and entry.number is None else "")
@@ -133,7 +133,7 @@ def _explain_doubt(entry: SignUpLine, *, numbered: bool) -> str:
 def _propose_answer(
     entry: SignUpLine, match: LineMatch, *, numbered: bool, taken: set[object], viewer: Viewer
 ) -> tuple[str, str, bool]:
-    """Return a line's preselected answer, remark and `may_be_void`; `taken` holds those listed so far."""
+    """Return a pasted line's preselected answer, its remark, and whether it may be no valid sign-up."""
     party, name = entry.party, build_name_key("".join(entry.party.words))
     organiser = any(word and word in name for word in (build_name_key(viewer.name), *_ORGANISERS))
     if entry.number == 1 and organiser and not party.door:
@@ -150,7 +150,7 @@ def _propose_answer(
 
 
 def _is_meant(member: SignUpListMember, entry: SignUpLine, match: LineMatch) -> bool:
-    """Whether a line may speak of somebody on the list."""
+    """Return whether a pasted line may refer to this member of the sign-up list."""
     words = {build_name_key(word) for word in entry.party.words}
     named = [one for one in match.candidates if one.name_key in words]
     return member.person in (named or match.candidates) or any(
@@ -159,7 +159,7 @@ def _is_meant(member: SignUpListMember, entry: SignUpLine, match: LineMatch) -> 
 
 
 def _is_unchanged(party: Sequence[SignUpListMember], entry: SignUpLine, match: LineMatch) -> bool:
-    """Whether a line that was edited, say to add a telephone, still means exactly these people."""
+    """Return whether an edited line, say with a telephone added, still means exactly these people."""
     said, first = entry.party, party[0]
     if said.doubt or said.for_another or said.names or said.size != len(party):
         return False
@@ -175,7 +175,7 @@ def _list_names(party: Sequence[SignUpListMember]) -> str:
 
 
 def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped: Collection[str] = ()) -> PastePlan:
-    """Compare a pasted 接龙 with the list as it stands. `skipped` are the keys of lines that were left out before."""
+    """Compare a pasted chat sign-up list with the stored one; `skipped` are the keys of lines left out before."""
     read, members = parse_sign_up_list(text), target.list_members()
     keys = _compute_line_keys(read.entries)
     parties: dict[str, list[SignUpListMember]] = {}

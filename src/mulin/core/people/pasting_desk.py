@@ -90,7 +90,7 @@ class SignUpListForm(PasteForm):
         return [self[f"remove{key}"] for key in self.plan.vanished] if self.plan else []
 
     def list_withdrawn(self) -> list[forms.BoundField]:
-        """Return the tick of each party that has added a line to say that it does not come."""
+        """Return a removal checkbox for each party that added a line to withdraw."""
         return [self[f"remove{key}"] for key in self.plan.withdrawn] if self.plan else []
 
     def list_options(self) -> list[forms.BoundField]:
@@ -123,7 +123,7 @@ def _apply_line_change_once(viewer: Viewer, token: str, change: Callable[[], Non
 
 
 def _build_mark(request: Request) -> str:
-    """The beginning of the tokens that remember which lines were left out of this list."""
+    """Return the prefix of the form tokens that record which pasted lines were left out of this list."""
     return "skip:" + hashlib.sha256(request.path.encode()).hexdigest()[:16]
 
 
@@ -132,7 +132,7 @@ def _list_skipped(mark: str) -> set[str]:
 
 
 def _remember_skipped(request: Request, form: SignUpListForm) -> None:
-    """Keep the worker's 不加入, so that the grown list neither asks again nor adds the line.
+    """Store which pasted lines the worker left out (不加入), so that a later paste leaves them out too.
 
     The first line of somebody who withdrew further down counts as left out too.
     """

@@ -145,7 +145,7 @@ def sum_erasure_results(done: Iterable[ErasureResult]) -> ErasureResult:
 
 
 def build_part(holding: PersonalDataStore, records: Iterable[Person]) -> DataCopySection:
-    """Collect the rows that one holding has for the records of one person."""
+    """Collect the rows that one personal data store holds for the records of one person."""
     return DataCopySection(holding, tuple(row for one in records for row in holding.lines(one)))
 
 

@@ -169,7 +169,7 @@ def load_walking_map(now: datetime, *, day: date | None = None) -> WalkingMap | 
 
 
 def preview_way_edit(known: WalkingMap, edit: reach.Edit) -> WalkingMap:
-    """Return the walking map as it would be with one more edit; its network reports only that edit's outcome."""
+    """Return the walking map as it would be with one more correction, reporting only that correction's outcome."""
     net = reach.build(known.net.raw, [edit])
     doors, places = (reach.snap(net, points.lon7, points.lat7) for points in (known.doors, known.places))
     return replace(known, edits=(), ways=WalkingNetwork(net, known.buildings, doors), places=places, _made={})

@@ -56,7 +56,7 @@ class FeatureSwitches:
         return self.is_on(code, path or self.street) or any(below)
 
     def is_enabled_for(self, name: str, viewer: Viewer, path: str = "") -> bool:
-        """Return whether a page, task type or search section is on at the place, or else at any of the viewer's."""
+        """Return whether a page, task type or search section is on at a place, or else at any place of the viewer."""
         owner = find_owning_feature(name) if self.settings else None
         if owner is None:
             return True

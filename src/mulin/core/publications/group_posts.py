@@ -22,7 +22,7 @@ LONGEST_TEXT = 400
 
 @dataclass(frozen=True, kw_only=True)
 class GroupPost:
-    """A post for a chat group; `name` tells a thread's posts apart, and `call` says why to open the link."""
+    """A ready-made post for a chat group about a thread; `name` identifies it, and `call` invites to its link."""
 
     kind: str
     title: str

@@ -41,12 +41,12 @@ _moved_day_sources: Registry[str, Callable[[datetime], Iterable[MovedDay]]] = Re
 
 
 def register_moved_day_source(name: str, source: Callable[[datetime], Iterable[MovedDay]]) -> None:
-    """Register an app's function that lists the dates which the next tick will move, by the calendar as it stands."""
+    """Register an app's function that lists the agreed dates which the current working calendar will move."""
     _moved_day_sources.add(name, source)
 
 
 def collect_moved_days(now: datetime) -> list[MovedDay]:
-    """Return the dates of every app that the next tick will move."""
+    """Return every app's agreed dates that the next periodic run will move because of the working calendar."""
     return [day for source in _moved_day_sources.values() for day in source(now)]
 
 

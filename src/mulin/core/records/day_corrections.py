@@ -103,7 +103,7 @@ def list_column_dates(row: Model, **labels: Text) -> list[CorrectableDate]:
 def list_entry_dates(
     lines: Iterable[EntryData], wanted: Mapping[str, tuple[str, Text | Callable[[EntryData], Text]]]
 ) -> Iterator[CorrectableDate]:
-    """Yield the correctable dates in a thread's entries; `wanted` gives fact and label for each entry type."""
+    """Yield the correctable dates in a thread's register entries; `wanted` gives key and label by entry type."""
     seen = Counter[str]()
     for line in lines:
         nth = seen[line.verb]

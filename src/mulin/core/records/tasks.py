@@ -171,7 +171,7 @@ def build_last_second_expression(column: str) -> Expression:
 
 
 def is_always_listed_task(kind: TaskType) -> bool:
-    """Return whether a task type stays when its feature is off: for danger, a waiting person or a legal deadline."""
+    """Return whether a task type is listed even if its feature is off: danger, a waiting person, a legal deadline."""
     owner = find_owning_feature(kind.name)
     return kind.urgent or owner is None or owner.always or kind.name.startswith(owner.lasting)
 

@@ -19,7 +19,7 @@ State = TypeVar("State")
 
 @dataclass
 class ActionTransaction:
-    """What an action holds while it runs; an app's subclass adds the row that it has locked.
+    """The context of a running action; an app's subclass adds the row that the action has locked.
 
     `earlier_result` is what the first submission of the same form stored, or None if this is the first.
     """
@@ -34,27 +34,27 @@ class ActionTransaction:
         return self.earlier_result is not None
 
     def store_result(self, result: str) -> None:
-        """Set what a replay of the form gets as `earlier_result`; the last call counts, and none in a replay."""
+        """Store the result that a repeated submission gets as `earlier_result`; ignored during a replay."""
         self.result = result
 
 
 @dataclass
 class FoldedTransaction(ActionTransaction, ABC, Generic[State]):
-    """The transaction of a row whose `state` is the fold of its thread's entries."""
+    """An action's transaction on a row whose `state` is computed by replaying its thread's entries."""
 
     state: State
 
     @property
     @abstractmethod
     def thread(self) -> Thread:
-        """Return the thread that takes the entries."""
+        """The thread to which the action's register entries are added."""
 
     @abstractmethod
     def check_entry(self, entry: EntryData) -> State:
         """Return the state after an entry, or raise `Refusal` if the rules forbid it; this writes nothing."""
 
     def project_entry(self, entry: EntryData, before: State, /) -> None:
-        """Update what must follow each entry at once; `state` is already the new one."""
+        """Update the rows derived from the state after each entry; `state` is already the new one."""
 
     def apply_entry(self, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> State:
         """Check an entry against the rules, add it to the register and return the new state."""

@@ -62,7 +62,7 @@ class ActionMenu:
 
     @property
     def frequent(self) -> list[Link]:
-        """The entries of the menu that the header also shows."""
+        """The frequently used menu entries, which the record's header also shows."""
         return [link for links in self.groups.values() for link in links if link.frequent]
 
 

@@ -71,7 +71,7 @@ def _spread_seed(seed: int) -> int:
 
 
 def _generate_random(seed: int) -> Iterator[int]:
-    """Yield the xorshift numbers of `kernel.c`, so that both searches make the same kicks."""
+    """Yield the same pseudo-random numbers as the C kernel, so that both searches make the same swaps."""
     state = _spread_seed(seed)
     while True:
         state ^= state << 13 & 2**64 - 1

@@ -44,7 +44,10 @@ def refine_prices_by_lp(
 def _solve_lp_relaxation(
     problem: MedianProblem, status: SiteStatus, pairs: NDArray[np.bool_], scale: int
 ) -> tuple[Ints, NDArray[np.float64]] | None:
-    """Return the LP's prices (n,) and site openings (m,); a demand with no site among the pairs pays its most."""
+    """Solve the linear relaxation and return the demand prices (n,) and the site openings (m,).
+
+    A demand that has no site among the candidate pairs pays its highest cost.
+    """
     (n, m), unit = problem.cost.shape, float(max(problem.cost.max(), 1))
     door, site = np.nonzero(pairs)
     count = len(door)

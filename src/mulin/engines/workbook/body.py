@@ -48,7 +48,7 @@ class TableBody:
 
 
 def is_dots(value: Value) -> bool:
-    """Whether a cell says "and so on"."""
+    """Return whether a cell holds only an ellipsis, which stands for more rows of the same kind."""
     return isinstance(value, str) and bool(_DOTS.fullmatch(value.strip()))
 
 
@@ -261,7 +261,7 @@ def read_table_body(
 
 
 def _read_band(grid: SheetView, row: int) -> str:
-    """Return the text of a row that only names an age band or a grid. The title of a form is none."""
+    """Return a row's only text if it names an age band or a grid, else ""; a form's title does not count."""
     texts = [remove_spaces_nfkc(text) for text in grid.list_texts(row).values()]
     return texts[0] if len(texts) == 1 and BAND.search(texts[0]) and not re.search(r"[表册单账]|:$", texts[0]) else ""
 

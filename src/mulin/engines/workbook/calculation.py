@@ -49,6 +49,7 @@ class _Calculation:
         return self.others[sheet.casefold()]
 
     def read_one(self, sheet: str, row: int, column: int) -> RawValue:
+        """Return one cell's value, computing its formula if it has one."""
         holder = self.get_sheet_calculation(sheet) if sheet else self
         return (
             holder.compute_cell((row, column))
@@ -57,6 +58,7 @@ class _Calculation:
         )
 
     def read_all(self, sheet: str, area: Area) -> Iterator[RawValue]:
+        """Yield the values of an area's cells that exist in the file."""
         holder = self.get_sheet_calculation(sheet) if sheet else self
         for row, column in iter_stored_cells(holder.sheet, area):
             self.budget[0] -= 1

@@ -171,7 +171,7 @@ def _treat_zeros_as_empty(grid: SheetView, rows: list[Row], edge: int) -> list[R
 def _read_counts(
     grid: SheetView, body: TableBody, columns: Sequence[Column], labels: Sequence[int], unit: int
 ) -> tuple[list[Row], list[Row], list[Column]]:
-    """Return the named rows, the totals and the columns of a count table. Each half has rows of its own."""
+    """Return a count table's labelled rows, totals and columns; side-by-side halves get separate rows."""
     edge = max([*labels, unit])
     halves = parts.find_halves(grid, body, columns, labels, edge)
     ends = [*(columns[0].number + half for half in halves[1:]), columns[-1].number + 1]

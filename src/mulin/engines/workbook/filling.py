@@ -166,7 +166,7 @@ class _TableWriter(FormWriter):
             self.add_free_rows(last + 1, count)
 
     def write_parts(self, rows: Sequence[Values], parts: Sequence[int]) -> None:
-        """Write each row into its part, from the top down. Each part is numbered from 1."""
+        """Write each row into its section or panel of the table, numbering each of those from 1."""
         whole, free, added = self.layout, self.free, 0
         for number, part in enumerate(whole.parts):
             own = [values for values, one in zip(rows, parts, strict=True) if one == number]

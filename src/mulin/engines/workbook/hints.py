@@ -48,7 +48,9 @@ def measure_text_width(text: str) -> int:
 
 
 def split_heading(text: str, *, asides: bool = False) -> tuple[str, str, bool]:
-    """Return the bare heading, what its brackets say, and whether it is starred. `asides` leaves brackets in place.
+    """Split a column heading into its bare text, its bracketed notes and whether it is starred.
+
+    With `asides`, the brackets stay in place.
 
     Examples
     --------

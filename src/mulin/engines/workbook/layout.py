@@ -73,7 +73,7 @@ class Row:
 
 @dataclass(frozen=True)
 class Part:
-    """A list within the list, such as 90周岁以上: the rows under a banner, or a panel under a head of its own."""
+    """One section of a form's table, such as 90周岁以上: rows under a banner, or a panel with its own heading."""
 
     label: str
     top: int

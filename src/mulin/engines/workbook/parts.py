@@ -1,4 +1,4 @@
-"""Tables in several parts: the same columns again to the right, and sections under banners of their own."""
+"""Detection of tables in several parts: columns repeated to the right, and sections under banner rows."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from mulin.engines.workbook.references import LAST_ROW
 
 
 def find_panels(columns: Sequence[Column]) -> tuple[int, ...]:
-    """Return the distances at which all the columns are repeated, as on a list for the wall in two halves."""
+    """Return the column offset of each repetition of a table's columns, as in a list printed in two halves."""
     names = [column.heads for column in columns]
     listing = any(one.serial or one.heads == ("姓名",) for one in columns)
     for width in range(2, len(names) // 2 + 1):
@@ -23,7 +23,7 @@ def find_panels(columns: Sequence[Column]) -> tuple[int, ...]:
 
 
 def split_lists(columns: Sequence[Column]) -> tuple[list[Column], tuple[Part, ...]]:
-    """Return the columns and the parts of lists that stand side by side, each under a head of its own."""
+    """Split lists that stand side by side under their own headings into shared columns and one part each."""
     if all(len(one.heads) > 1 for one in columns):
         bare = [replace(one, heads=one.heads[1:], serial=one.heads[1:] == ("序号",)) for one in columns]
         panels = find_panels(bare)
@@ -38,7 +38,7 @@ def split_lists(columns: Sequence[Column]) -> tuple[list[Column], tuple[Part, ..
 
 
 def find_sections(body: TableBody) -> tuple[Part, ...]:
-    """Return the sections of a list, if it has several."""
+    """Return a table's sections under banner rows; empty unless there are several."""
     tops = sorted(body.sections)
     rows = [*body.free, *body.entries, *body.examples]
     parts = [
@@ -52,7 +52,7 @@ def find_sections(body: TableBody) -> tuple[Part, ...]:
 def find_halves(
     grid: SheetView, body: TableBody, columns: Sequence[Column], labels: Sequence[int], edge: int
 ) -> list[int]:
-    """Return the distances at which a count table begins again with other labels: 项目 数量 项目 数量."""
+    """Return the column offsets at which a count table starts again with other labels: 项目 数量 项目 数量."""
     figures = [column for column in columns if column.number > edge]
     distances = [one.number - figures[0].number for one in figures[1:] if one.heads == figures[0].heads]
 
@@ -64,6 +64,6 @@ def find_halves(
 
 
 def cut_row(row: Row, columns: range) -> Row:
-    """Return what a row has in some columns."""
+    """Return a copy of a table row that keeps only the given columns."""
     values = {column: value for column, value in row.values.items() if column in columns}
     return replace(row, values=values, open=tuple(column for column in row.open if column in columns))

@@ -23,7 +23,7 @@ from mulin.portal.todo.rows import TaskItem, filter_tasks_by_view
 
 
 class DashboardFigure(NamedTuple):
-    """A figure on the to-do page with its link; `warm` if any number above zero is bad news."""
+    """A figure on the to-do page with its link; `warm` marks one that is a warning when above zero."""
 
     label: str
     number: int

@@ -62,13 +62,16 @@ class SqliteSnapshot:
         self.connection = sqlite3.connect(copy, isolation_level=None)
 
     def rows(self, statement: str) -> Iterator[Sequence[Any]]:
+        """Yield the rows of an SQL query on the database copy."""
         yield from self.connection.execute(statement)
 
     def tables(self) -> list[str]:
+        """List the names of all tables in the database copy."""
         named = "SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\'"
         return [name for (name,) in self.rows(named)]
 
     def columns(self, table: str) -> list[str]:
+        """List the column names of a table in the database copy."""
         return [name for (name,) in self.connection.execute("SELECT name FROM pragma_table_info(?)", [table])]
 
     def data(self) -> Iterator[bytes]:
@@ -98,15 +101,18 @@ class PostgresSnapshot:
         self.name = str(self.cursor.fetchone()[0])
 
     def rows(self, statement: str) -> Iterator[Sequence[Any]]:
+        """Yield the rows of an SQL query on the PostgreSQL snapshot."""
         self.cursor.execute(statement)
         while some := self.cursor.fetchmany(2000):
             yield from some
 
     def tables(self) -> list[str]:
+        """List the names of all tables in the PostgreSQL snapshot."""
         query = "SELECT tablename FROM pg_tables WHERE schemaname = current_schema()"
         return [name for (name,) in self.rows(query)]
 
     def columns(self, table: str) -> list[str]:
+        """List the column names of a table in the PostgreSQL snapshot."""
         return [one.name for one in self.own.introspection.get_table_description(self.cursor, table)]
 
     def data(self) -> Iterator[bytes]:
@@ -142,7 +148,7 @@ def _read_version(program: Path) -> list[int]:
 
 
 def find_tool(name: str) -> str | None:
-    """Return the path of a tool of PostgreSQL: of the newest version installed, or else on the PATH."""
+    """Return the path of a PostgreSQL program, from the newest installed version or else from the PATH."""
     newest = max(VERSIONS.glob(f"*/bin/{name}"), key=_read_version, default=None)
     return str(newest) if newest else shutil.which(name)
 

@@ -85,6 +85,7 @@ class StorySteps:
         return to_local_date(self.now) + timedelta(days=int(step.fact[name]))
 
     def _step_accept(self, step: StoryStep, _beat: StoryEvent) -> None:
+        """Record that the responsible unit accepts the story's matter."""
         self.owners.add(self.held.holder)
         self._update_matter(
             unit_actions.accept_matter(
@@ -93,6 +94,7 @@ class StorySteps:
         )
 
     def _step_decline(self, step: StoryStep, _beat: StoryEvent) -> None:
+        """Record that the unit declines the story's matter."""
         self._update_matter(
             unit_actions.decline_matter(
                 number=self.number, reason=step.text(), by=self._get_assignee_staff(), now=self.now
@@ -100,12 +102,14 @@ class StorySteps:
         )
 
     def _step_hand_over(self, step: StoryStep, _beat: StoryEvent) -> None:
+        """Record that the responsible unit proposes to hand the matter to another unit."""
         unit, by = self.cast.groups[step.fact["to"]], self._get_assignee_staff()
         self._update_matter(
             unit_actions.propose_handover(number=self.number, unit=unit, text=step.text(), by=by, now=self.now)
         )
 
     def _step_take_over(self, step: StoryStep, _beat: StoryEvent) -> None:
+        """Record that the other unit agrees to take the matter over."""
         by = self.cast.get_unit_responder(self.cast.groups[step.fact["to"]], self.turn)
         self.owners.add(self.cast.groups[step.fact["to"]])
         self._update_matter(
@@ -113,6 +117,7 @@ class StorySteps:
         )
 
     def _step_assign(self, step: StoryStep, _beat: StoryEvent) -> None:
+        """Record that the sub-district office assigns the matter to a unit."""
         unit = self.cast.groups[step.text("to")]
         self._update_matter(
             matters.assign_matter_to_unit(
@@ -125,6 +130,7 @@ class StorySteps:
         )
 
     def _step_promise(self, step: StoryStep, _beat: StoryEvent) -> None:
+        """Record the responsible unit's commitment and its due date."""
         self.owners.add(self.held.holder)
         self._update_matter(
             unit_actions.make_commitment(
@@ -137,6 +143,7 @@ class StorySteps:
         )
 
     def _step_propose_date(self, step: StoryStep, _beat: StoryEvent) -> None:
+        """Record that the responsible unit proposes a new due date."""
         self._update_matter(
             unit_actions.propose_commitment_date(
                 number=self.number,
@@ -148,6 +155,7 @@ class StorySteps:
         )
 
     def _step_agree_date(self, step: StoryStep, _beat: StoryEvent) -> None:
+        """Record that a community worker grants or refuses the proposed due date."""
         agreed = step.do == "agree_date"
         self._update_matter(
             matters.decide_extension_request(
@@ -158,6 +166,7 @@ class StorySteps:
     _step_refuse_date = _step_agree_date
 
     def _step_milestone(self, step: StoryStep, _beat: StoryEvent) -> None:
+        """Set the matter's next milestone, and have it approved if it needs approval."""
         self.owners.add(self.held.holder)
         matter = unit_actions.set_next_milestone(
             number=self.number,
@@ -173,6 +182,7 @@ class StorySteps:
         self._update_matter(matter)
 
     def _step_pause(self, step: StoryStep, _beat: StoryEvent) -> None:
+        """Pause the matter's deadline until a given date."""
         self._update_matter(
             deadlines.pause_matter_clock(
                 number=self.number,
@@ -189,6 +199,7 @@ class StorySteps:
         return [Photo(get_demo_photo(caption, self.story.key), caption)] if caption else []
 
     def _step_progress(self, step: StoryStep, _beat: StoryEvent) -> None:
+        """Record the responsible unit's progress report, with its photo if any."""
         self._update_matter(
             unit_actions.report_matter_progress(
                 number=self.number,
@@ -200,6 +211,7 @@ class StorySteps:
         )
 
     def _step_deliver(self, step: StoryStep, _beat: StoryEvent) -> None:
+        """Record that the responsible unit delivers its open commitment."""
         open_ones = self.held.commitments.filter(delivered_at=None, dropped_at=None, round=self.held.round)
         self._update_matter(
             unit_actions.deliver_commitment(
@@ -213,6 +225,7 @@ class StorySteps:
         )
 
     def _step_explain(self, step: StoryStep, _beat: StoryEvent) -> None:
+        """Record the responsible unit's explanation of why the matter cannot be solved."""
         self.owners.add(self.held.holder)
         self._update_matter(
             unit_actions.explain_cannot_be_done(
@@ -237,6 +250,7 @@ class StorySteps:
         return self.cast.get_other_colleague(self.community, self.recorders[who])
 
     def _step_judge(self, step: StoryStep, _beat: StoryEvent) -> None:
+        """Record a resident's evaluation of the matter."""
         who, how = int(step.fact["who"]), step.text("how")
         self._update_matter(
             evaluations.record_evaluation(
@@ -253,6 +267,7 @@ class StorySteps:
         )
 
     def _step_reply(self, step: StoryStep, _beat: StoryEvent) -> None:
+        """Record the unit's reply to a resident's evaluation."""
         speaks = self.former or self.held.holder
         self._update_matter(
             unit_actions.reply_to_evaluation(
@@ -289,6 +304,7 @@ class StorySteps:
             raise BadStory(f"{self.story.key}: {self.held.phase} {self.held.outcome}")
 
     def _step_meeting(self, step: StoryStep, beat: StoryEvent) -> None:
+        """Schedule and announce the meeting that was requested for the matter."""
         meeting = find_pending_meeting(self.number)
         if meeting is None:
             raise BadStory(f"{self.story.key}: no meeting was asked for")
@@ -306,6 +322,7 @@ class StorySteps:
         self.stage.done += 1
 
     def _step_meeting_done(self, step: StoryStep, _beat: StoryEvent) -> None:
+        """Record the meeting's attendance and result, and close the meeting."""
         by, number = self.cast.get_office_member(self.turn), self.meeting_number
         came = self.gathering + timedelta(minutes=3)
         committee = self.cast.groups[f"{self.community}:committee"]

@@ -170,6 +170,7 @@ class FacilitiesImport:
 
     @cached_property
     def _arrangements(self) -> list[arrangement_checks.Arrangement]:
+        """All scheduled arrangements that may depend on a facility."""
         return [one for _watch, one in arrangement_checks.list_all_arrangements(self._now)]
 
     def _note_dependent_arrangements(self, row: ImportRow, facility: Facility) -> None:

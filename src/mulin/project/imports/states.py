@@ -111,6 +111,7 @@ class StatusVocabulary:
 
     @cached_property
     def _words(self) -> re.Pattern[str]:
+        """A pattern that matches the words of every ended status, with one named group for each."""
         return re.compile("|".join(f"(?P<e{index}>{one.words})" for index, one in enumerate(self.endings)))
 
     def is_active_status(self, word: str) -> bool:

@@ -70,7 +70,10 @@ def end_contact_appointment(*, contact: Contact, by: Viewer, now: datetime) -> N
 
 
 def _store_grid_contact(worker: Contact) -> Contact:
-    """Store a grid worker as a contact row for a request to point to; it is ended, as the grid names its worker."""
+    """Store a grid worker as a contact row, so that a contact request can point to it.
+
+    The row is stored as ended, because the grid itself says who its current worker is.
+    """
     known = {"set_by": worker.set_by, "name": worker.name, "phone": worker.phone, "role": worker.role}
     at = {"place": worker.place, "place_path": worker.place_path}
     days = {"starts_on": worker.starts_on, "ends_on": worker.starts_on}

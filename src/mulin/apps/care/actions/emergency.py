@@ -1,4 +1,4 @@
-"""Emergency access: a worker sees a household outside her place for one day, and a second person reviews it."""
+"""Emergency access: a worker sees a household in another place for one day, and a second person reviews it."""
 
 from __future__ import annotations
 
@@ -77,7 +77,7 @@ def review_emergency_access(*, emergency: Emergency, by: Viewer, now: datetime) 
 
 
 def find_emergency_reviewers(numbers: Iterable[str]) -> dict[str, Contact]:
-    """Return the current reviewer of emergency access to telephone, for each care thread number."""
+    """Return, for each care thread number, the worker who reviews emergency access and can be telephoned."""
     found = {}
     for thread in Thread.objects.filter(kind=KIND, number__in=list(numbers)):
         home = find_community_of_path(thread.place_path)

@@ -70,6 +70,7 @@ def withdraw_pending_notices(rows: Iterable[Pair | Visit], now: datetime) -> Non
 
 
 def _announce_visits(visits: Iterable[Visit], by: Viewer, now: datetime, *, on: bool) -> None:
+    """Tell both sides that visits are planned or, if `on` is false, cancelled."""
     notices = []
     for visit in visits:
         home, helper = visit.pair.person, visit.pair.helper.person
@@ -87,7 +88,10 @@ def _announce_visits(visits: Iterable[Visit], by: Viewer, now: datetime, *, on: 
 
 
 def notify_visits_called_off(visits: Iterable[Visit], now: datetime) -> None:
-    """Tell both sides that visits are off as their pair ends or pauses; later pair notices do not replace this."""
+    """Tell both sides that their visits are cancelled because the pair ends or pauses.
+
+    Later notifications about the pair do not replace this one.
+    """
     _announce_visits(visits, SYSTEM, now, on=False)
 
 
@@ -145,7 +149,10 @@ def notify_stand_in_ended(pair: Pair, now: datetime) -> None:
 
 
 def notify_pair_resumed(pair: Pair, now: datetime) -> None:
-    """The pair goes on after a mistake, a pause or an absence. An absence that lasts is said again."""
+    """Tell both sides that their pair continues after a mistake, a pause or an absence.
+
+    If the helper is still away, the absence is announced again.
+    """
     withdraw_pending_notices([pair], now)
     with override("zh-hans"):
         private_notices.queue_personal_notes(
@@ -189,7 +196,7 @@ def notify_pair_not_resumed(pair: Pair, stayed: str, now: datetime) -> None:
 
 
 def notify_helper_absence(pair: Pair, now: datetime, *, changed: bool = False) -> None:
-    """The neighbour learns for how long her helper will not come, if she is away; `changed` days replace others."""
+    """Tell a resident the days on which the helper is away; with `changed` this replaces the earlier message."""
     first, last = pair.helper.away_from, pair.helper.away_until
     if first is None or last is None or pair.last_on is not None:
         return

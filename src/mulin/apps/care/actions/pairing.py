@@ -61,6 +61,7 @@ def store_pairing_run(
 
 
 def _settle_pairing_run(run: Run, state: str, by: Viewer, now: datetime) -> Run:
+    """Mark a pairing run as adopted or discarded; refuse if somebody has already decided it."""
     row = Run.objects.select_for_update().get(pk=run.pk)
     require(row.state == Run.State.PROPOSED, _("这份方案已经有人处理过了。"))
     row.state, row.settled_at, row.settled_by = state, now, by.ref

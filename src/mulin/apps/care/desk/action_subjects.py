@@ -1,4 +1,4 @@
-"""Helpers shared by care's staff pages: the subjects of actions, and access logging."""
+"""Functions shared by care's staff pages: page headers for actions, and access logging."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ def build_phone_cell(person: Person) -> Cell:
 
 
 def build_pair_subject(pair: Pair, viewer: Viewer, visit: Visit | None = None) -> ActionSubject:
-    """Build the page subject for an action on a pair that has its own URL."""
+    """Build the title and back link of a page that serves one action on a pair."""
 
     def build_context() -> dict[str, Any]:
         log_care_access([pair.person], viewer)
@@ -71,7 +71,7 @@ def build_pair_subject(pair: Pair, viewer: Viewer, visit: Visit | None = None) -
 
 
 def build_person_subject(person: Person) -> ActionSubject:
-    """Build the page subject for an action on a resident's care record that has its own URL."""
+    """Build the title and back link of a page that serves one action on a resident's care record."""
     return ActionSubject(
         title=person.name, url=reverse("care:person", args=[person.uuid]), parent=build_overview_link()
     )

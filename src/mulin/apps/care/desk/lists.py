@@ -111,6 +111,7 @@ def list_helpers(request: Request) -> HttpResponse:
 
 
 def _build_visits_disclosure(rows: QuerySet[Visit]) -> Disclosure:
+    """Declare, for the access log, whose personal data an export of these visits contains."""
     people = iter_column_uuids(rows, "pair__person__uuid", "pair__helper__person__uuid")
     return Disclosure(people, "care", gettext_noop("导出走访记录"))
 

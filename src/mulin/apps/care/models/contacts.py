@@ -47,7 +47,7 @@ class Contact(models.Model):
 
 
 class Ask(models.Model):
-    """A resident's request to be contacted; the time to its answer feeds a public indicator."""
+    """A resident's request to be contacted; the response time feeds a public indicator."""
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     contact = models.ForeignKey(Contact, on_delete=models.CASCADE, related_name="asks")

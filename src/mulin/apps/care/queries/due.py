@@ -20,7 +20,10 @@ def select_paused_assessments() -> QuerySet[Assessment]:
 
 
 def filter_pairs_owing_visit(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
-    """Return the active pairs that owe the next visit: the stand-in's during an absence, none during a pause."""
+    """Return the active pairs that are responsible for a household's next visit.
+
+    During a helper's absence that is the stand-in's pair; while visits are paused it is none.
+    """
     covers = Pair.objects.filter(covers__isnull=False, state=Pair.State.ACTIVE)
     covered = covers.filter(Q(first_on__lte=today) | Q(first_on__lte=F("covers__next_due"))).values("covers")
     rows = rows.exclude(person__in=select_paused_assessments().values("person"))

@@ -149,7 +149,7 @@ def build_pairing_input(path: str, now: datetime) -> PairingInput:
 
 
 def _ignore_progress(_done: int, _size: int) -> None:
-    """Nobody waits to hear how far it is."""
+    """Do nothing: the progress callback for a computation that nobody watches."""
 
 
 def compute_pairing_proposal(

@@ -49,7 +49,7 @@ def list_own_helping_pairs(viewer: Viewer) -> list[Pair]:
 
 
 def list_helped_households(pairs: Iterable[Pair], day: date) -> list[HelpedHousehold]:
-    """Return each pair with its needs, tips and coming visits; earlier days' visits are left to the counter."""
+    """Return a helper's pairs with their needs, tips and visits from today on; staff enter earlier visits."""
     pairs = list(pairs)
     known = load_current_assessments(row.person_id for row in pairs)
     coming: dict[int, list[Visit]] = {}

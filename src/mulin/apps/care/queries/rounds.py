@@ -1,4 +1,4 @@
-"""Queries about rounds: which stops count, which are open, and which were visits."""
+"""Queries for the stops of visiting rounds: all that count, the open ones, and the visited ones."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ DONE = Q(outcome__in=SETTLED) | Q(round__kind=Round.Kind.PAIRING, paired=True)
 
 
 def select_stops(viewer: Viewer) -> QuerySet[Stop]:
-    """Return the stops that count, annotated with `paired`; a resident who left counts only if already settled."""
+    """Return the stops of rounds, annotated with `paired`, without unfinished ones of residents who left."""
     here = Q(person__left_on=None, person__place_path__startswith=F("round__place_path"))
     pairs = Pair.objects.filter(person=OuterRef("person"), began_at__isnull=False)
     paired = Exists(pairs.filter(Q(state=Pair.State.ACTIVE) | Q(ended_at__gte=OuterRef("round__made_at"))))

@@ -1,4 +1,4 @@
-"""Comparable identities of the people in a visit, so that nobody confirms their own."""
+"""Identifying the people in a visit, so that nobody confirms a visit they took part in."""
 
 from __future__ import annotations
 

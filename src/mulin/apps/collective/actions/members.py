@@ -113,7 +113,7 @@ class StakeValidator:
 
 
 def _require_actor_not_member(row: Stake, by: Viewer) -> None:
-    """Refuse an actor who holds the stake, or is a namesake: staff logins are seldom linked to a resident."""
+    """Refuse an actor who holds the stake or has the holder's name; staff logins are seldom linked to a resident."""
     hers = by.person and row.person and str(row.person.uuid) == by.person
     require(
         not hers and not ((row.pk or not row.person) and build_name_key(row.name) == build_name_key(by.name)),

@@ -20,7 +20,10 @@ from mulin.core.records.writing import RegisterWriter
 
 @dataclass
 class BooksTransaction(ActionTransaction):
-    """Locked books; a replayed form gets the number of the last thread that its first submission opened."""
+    """An action's transaction on a group's locked account books.
+
+    A repeated form submission gets the number of the last thread that the first one opened.
+    """
 
     books: Books
 
@@ -61,7 +64,7 @@ class BooksTransaction(ActionTransaction):
 def books_transaction(
     books: Books, *rows: Entered, by: Viewer, now: datetime, key: str = ""
 ) -> Iterator[BooksTransaction]:
-    """Lock the books for somebody who keeps them, and reload them and `rows` under the lock."""
+    """Open a transaction for a bookkeeper that locks the account books and reloads them and `rows`."""
 
     def lock(writer: RegisterWriter) -> BooksTransaction:
         books.refresh_from_db(fields=["months", "next_on"], from_queryset=Books.objects.select_for_update(no_key=True))

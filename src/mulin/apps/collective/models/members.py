@@ -46,7 +46,7 @@ class Stake(Entered):
 
     @property
     def predates_books(self) -> bool:
-        """Whether it was held when the books were opened; then `starts_on` is only the latest possible day."""
+        """Return whether the stake is older than the books, so that `starts_on` is only its latest possible start."""
         return self.starts_on == self.books.opened_on
 
 

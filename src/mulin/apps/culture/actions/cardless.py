@@ -71,7 +71,7 @@ def choose_sign_up_state(held: ActivityTransaction, shift: Occasion | None) -> s
 
 
 def resolve_pending_sign_up(held: ActivityTransaction, row: SignUp, state: str) -> None:
-    """Set a pending sign-up's state, and notify the person if the state decides whether she can come."""
+    """Set a pending sign-up's state, and notify the person if that grants or refuses a place."""
     row.state = state
     row.save(update_fields=["state"])
     if state == State.FULL:

@@ -54,7 +54,7 @@ def _find_known_guest(guest: Person) -> Person:
 
 
 def _drop_duplicate_sign_up(held: ActivityTransaction, row: SignUp, person: Person) -> None:
-    """Of one person's two sign-ups, keep the earlier one, not the one with the better draw.
+    """Drop one of a person's two sign-ups, normally the later one; the lottery rank plays no part.
 
     What a person got with her card or from a worker is never lost to a sign-up that anybody could have
     typed.

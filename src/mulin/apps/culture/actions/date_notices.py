@@ -1,4 +1,4 @@
-"""Who hears that an activity has other dates or another leader, and in which words."""
+"""Notifications that an activity's dates or its leader have changed."""
 
 from __future__ import annotations
 
@@ -68,7 +68,7 @@ def list_date_notice_recipients(activity: Activity, now: datetime) -> tuple[list
 
 
 def list_expected_people(activity: Activity, dates: Sequence[Occasion], now: datetime) -> list[Person]:
-    """Return the people whom some dates of an activity concern, with the helpers of those dates."""
+    """Return an activity's participants together with the helpers of the given dates."""
     everybody, helpers = list_date_notice_recipients(activity, now)
     return [*everybody, *(person for row in dates for person in helpers.get(row.pk, ()))]
 
@@ -105,12 +105,15 @@ def notify_date_changes(held: ActivityTransaction, changed: Sequence[tuple[Occas
 
 
 def word_vacancy(title: str) -> str:
-    """Return what those on the list hear when its leader is gone."""
+    """Return the message that tells an activity's participants that its leader has left."""
     return f"“{title}”：老师或带队人不能再来了，社区正在找人接替。时间地点有变会另行通知。"
 
 
 def announce_leader(held: ActivityTransaction, former_title: str) -> None:
-    """Tell those on the list that it has another leader, whose name is not public, in place of earlier such news."""
+    """Tell an activity's participants that it has a new leader, replacing any unsent message about the leader.
+
+    The message leaves out the leader's name, which is not public.
+    """
     activity, now = held.activity, held.writer.now
     about = arrangement_checks.format_setback_reference(format_leader_vacancy_key(activity))
     private_notices.withdraw_pending_notes([about], now=now)

@@ -27,7 +27,7 @@ PLANNED, CANCELLED, REPORTED = "planned", "cancelled", "reported"
 
 @dataclass
 class ActivityTransaction(ActionTransaction):
-    """A locked activity."""
+    """An action's transaction on one locked activity."""
 
     activity: Activity
 
@@ -76,7 +76,7 @@ def activity_transaction(
 
 
 def format_leader_vacancy_key(activity: Activity) -> str:
-    """Return the key of the vacancy under which a new leader of the activity is sought."""
+    """Return the key that identifies an activity's vacant leader post."""
     return f"leader:{activity.number}"
 
 

@@ -87,7 +87,7 @@ def _draw_places(held: ActivityTransaction, day: Day) -> None:
 
 
 def advance_lottery(held: ActivityTransaction) -> None:
-    """Close the list, draw places and make offers as they fall due, as the system whoever the actor is."""
+    """Run an activity's due lottery steps as the system user: close the list, draw places, make offers."""
     activity, now = held.activity, held.writer.now
     if activity.places is None:
         return

@@ -49,7 +49,7 @@ def resolve_companion(who: Participant, first: Person, now: datetime) -> tuple[P
 
 
 def link_sign_up_to_resident(held: ActivityTransaction, person: Person, *, said: bool) -> str:
-    """Link a resident to the sign-up that carries only her name; return its code, or an empty string.
+    """Link a resident to a sign-up that has only the name; return its code, or an empty string.
 
     Unless `said` confirms that the two are one person, only a companion's row is linked, and only to the
     sole resident of that name.

@@ -66,5 +66,5 @@ def _reword_placed_messages(messages: Sequence[Notification], now: datetime) -> 
 
 
 def register_placed_notifications() -> None:
-    """Register the notification of a place so that it is reworded on delivery."""
+    """Register the notification of admission to an activity, whose text is refreshed on delivery."""
     kinds.register(kinds.NotificationKind(KIND, reword=_reword_placed_messages))

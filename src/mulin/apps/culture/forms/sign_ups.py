@@ -29,7 +29,7 @@ MAX_SHIFTS_SHOWN = 40
 
 
 class _ParticipantForm(ActivityActionForm):
-    """A base form for who signs up: a resident herself, or the person named by a worker or organiser."""
+    """A base form for the person who signs up: the viewer, or somebody named by a worker or organiser."""
 
     who = forms.CharField(
         label=gettext_lazy("报名人"), max_length=120, widget=forms.TextInput(attrs={"autocomplete": "off"})

@@ -128,7 +128,7 @@ class NameResolver:
 
 
 class ActivityActionForm(forms.Form):
-    """The base form of an action on an activity or one `occasion`; some fields depend on `runs`."""
+    """The base form of an action on an activity or one `occasion`; `runs` says whether the viewer organises it."""
 
     key = TokenField(required=False)
 

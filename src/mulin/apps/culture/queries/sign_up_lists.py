@@ -29,7 +29,7 @@ def group_into_parties(rows: Iterable[SignUp]) -> list[list[SignUp]]:
 
 
 def count_lost_draws(people: Iterable[int] | QuerySet[Any, Any]) -> dict[int, int]:
-    """Count each person's lost draws since she last had a place and missed every date without excuse."""
+    """Count each person's lost lotteries since last winning a place and missing every date without excuse."""
     lost = SignUp.objects.filter(person__in=people, lost=True)
     dates = Occasion.objects.filter(activity=OuterRef("activity"), cancelled=False)
     came = Presence.objects.filter(person=OuterRef("person"), occasion__activity=OuterRef("activity"))

@@ -68,7 +68,7 @@ def _build_list_context(request: Request) -> dict[str, Any]:
 
 @declare_page_access(everybody=True)
 def list_activities(request: Request) -> HttpResponse:
-    """List the activities; a signed-in resident first sees her own sign-ups and a link to those she runs."""
+    """List the activities; a signed-in resident also sees their own sign-ups and a link to those they run."""
     viewer, now = request.viewer, timezone.now()
     context = _build_list_context(request)
     if viewer.person:

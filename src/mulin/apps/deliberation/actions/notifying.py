@@ -96,7 +96,7 @@ def list_participant_recipients(topics: AgendaTopics) -> Iterator[Recipient]:
 
 
 def _list_attended_items(topics: AgendaTopics) -> set[tuple[int, int]]:
-    """Return (meeting, order) of these agenda items and others on the same matters, if anybody attended."""
+    """Return (meeting, order) of the given agenda items and others on the same matters, if anybody attended."""
     rows = list(_ITEMS.filter(about__in=topics.numbers)) if topics.numbers else []
     if rest := set(topics.items) - {row[:2] for row in rows}:
         rows += [row for row in _ITEMS.filter(meeting__thread__number__in={one[0] for one in rest}) if row[:2] in rest]

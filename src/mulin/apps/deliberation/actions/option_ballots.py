@@ -31,7 +31,7 @@ def set_spending_options(
     act: UUID | None = None,
     at: datetime | None = None,
 ) -> OptionPoll:
-    """Set an item's budget and its options with their costs, in fen; `anew` discards the earlier ballots."""
+    """Set an agenda item's budget and spending options, in fen; `anew` discards the earlier ballots."""
     facts = {"money": money, "options": [*map(list, options)], "most": most, "anew": anew}
     return _apply_ballot_event(
         room_transaction(number, by=by, now=now, act=act, at=at), item, "options_listed", lambda _room: facts

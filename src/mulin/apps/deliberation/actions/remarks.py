@@ -19,14 +19,14 @@ _heard: ContextVar[dict[str, RemarkHeard] | None] = ContextVar("mulin_remarks_he
 
 
 def on_remark_heard(event: RemarkHeard) -> None:
-    """Pass the voice number given to a remark back to the act that is still recording the remark."""
+    """Hand the voice number that a remark was given to the request that is still recording the remark."""
     waiting = _heard.get()
     if waiting is not None:
         waiting[event.act] = event
 
 
 def _create_voice_for_remark(event: RemarkNoted) -> RemarkHeard:
-    """Publish a remark and return the answering event with its voice number; refuse if no app answers."""
+    """Publish a remark event and return the reply with the new voice's number; refuse if no app replies."""
     told: dict[str, RemarkHeard] = {}
     # Apps do not import each other: the voice app answers with an event while `publish_event` is still running.
     token = _heard.set(told)

@@ -31,7 +31,7 @@ class ResolutionTransaction(FoldedTransaction[rules.Resolution]):
         return self.row.thread
 
     def check_entry(self, entry: EntryData) -> rules.Resolution:
-        """Apply the resolution's rules."""
+        """Validate a register entry against the resolution's rules and return the new state."""
         return rules.apply_resolution_entry(self.state, entry)
 
 

@@ -208,7 +208,7 @@ def _store_posting_photo(held: ResolutionTransaction, photo: bytes, now: datetim
 
 
 def postpone_early_duties(held: ResolutionTransaction, first: date) -> None:
-    """Postpone duties due before the `first` day they apply, keeping the days each had after the notice period."""
+    """Postpone duties due before a resolution takes effect, keeping the days each had after the notice period."""
     for name, duty in held.state.duties.items():
         if duty.due < first:
             due = first + max(duty.due - (held.state.posted_until or first), timedelta())

@@ -1,4 +1,4 @@
-"""The transaction of one act in a meeting room: check the rules, write the entry, update the rows."""
+"""The transaction of one action during a meeting: check the rules, write the entry, update the rows."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ Row = TypeVar("Row", bound=Model)
 
 @dataclass
 class RoomTransaction(FoldedTransaction[Room]):
-    """The state of a meeting's room during one act, inside the `outer` transaction that has locked the meeting."""
+    """A meeting room's state during one action, inside the `outer` transaction that has locked the meeting."""
 
     outer: MeetingTransaction
     act: str
@@ -40,16 +40,16 @@ class RoomTransaction(FoldedTransaction[Room]):
         return self.outer.thread
 
     def apply_entry(self, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> Room:
-        """Apply an entry that also says which act it belongs to and when that happened."""
+        """Apply a register entry, adding the uuid and time of the submitted action to its payload."""
         stamped = {"act": self.act, "at": self.at.isoformat(), **payload}
         return super().apply_entry(verb, stamped, on_behalf_of=on_behalf_of)
 
     def check_entry(self, entry: EntryData) -> Room:
-        """Apply the room's rules."""
+        """Validate a register entry against the meeting room's rules and return the new state."""
         return rules.apply_room_entry(self.state, self.outer.state, entry)
 
     def project_entry(self, entry: EntryData, before: Room, /) -> None:
-        """Update the room's rows."""
+        """Update the meeting room's database rows after a register entry."""
         self.outer.lines.append(entry)
         self.rows |= save_room_rows(self.outer.meeting, before, self.state, self.rows)
 
@@ -62,7 +62,7 @@ class RoomTransaction(FoldedTransaction[Room]):
         return named
 
     def get_row(self, model: type[Row], name: uuid.UUID | str) -> Row:
-        """Return the row with this uuid, querying only if this act has not just written it."""
+        """Return the row with a uuid, querying only if this transaction has not just written it."""
         found = self.rows.get(str(name))
         return found if isinstance(found, model) else model._default_manager.get(uuid=name)  # noqa: SLF001 - public by name
 

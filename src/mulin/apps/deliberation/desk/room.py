@@ -117,7 +117,7 @@ def show_meeting_room(request: Request, number: str) -> HttpResponse:
 
 
 def _clamp_act_time(given: datetime | None, now: datetime) -> datetime:
-    """Return the time of an act, capped at now in case the device's clock runs ahead."""
+    """Return the time of a submitted action, capped at now in case the device's clock runs ahead."""
     return min(given, now) if given else now
 
 
@@ -160,7 +160,7 @@ def _is_json_request(request: Request) -> bool:
 
 @declare_page_access(verb="meeting.call", get=False, post=True)
 def submit_room_act(request: Request, number: str, what: str) -> HttpResponse:
-    """Run one act of the meeting room; a device gets JSON (200, or 422 with the reason), a form gets the page."""
+    """Handle one form of the meeting room page; a script gets JSON (200 or 422), a plain form gets the page."""
     row, viewer = _get_managed_meeting_and_viewer(request, number)
     if what not in ROOM_HANDLERS:
         raise Http404
@@ -179,7 +179,7 @@ def submit_room_act(request: Request, number: str, what: str) -> HttpResponse:
 
 
 def _get_submitted_form_name(request: Request, what: str) -> str:
-    """Return the name of the form that sent an act, since some forms have several buttons."""
+    """Return the name of the form that sent an action, since some forms have several buttons."""
     if what == "move" and request.POST.get("motion"):
         return "reword"
     return {"back": "went", "chair": "went", "withdraw": "reword"}.get(what, what)

@@ -1,4 +1,4 @@
-"""A submitted act of the meeting room, from a form or a device that was offline, and its outcomes."""
+"""A form submitted on the meeting room page, possibly by a device that was offline, and its outcomes."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from mulin.core.refusals import Refusal
 
 @dataclass(frozen=True)
 class ActResult:
-    """The success message of an act in the meeting room, with the `seat` of a person just signed in."""
+    """The success message of a meeting room action, with the `seat` of a person just signed in."""
 
     said: str
     seat: str = ""
@@ -43,7 +43,7 @@ class Rest(Refusal):
 
 @dataclass(frozen=True)
 class SubmittedAct:
-    """A submitted act of the meeting room; `at` precedes `now` if the device was offline."""
+    """A submitted meeting room action; `at` precedes `now` if the device was offline."""
 
     meeting: Meeting
     data: Mapping[str, Any]

@@ -1,4 +1,4 @@
-"""Forms of the meeting room; each carries its act's uuid and time, so that it can safely be resent."""
+"""Forms of the meeting room page; each carries a uuid and a time, so that it can safely be resent."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ COUNT_FIELD_LABELS = {
 
 
 class ActForm(forms.Form):
-    """The base form of an act in the meeting room; `item` is the act's agenda item, if any."""
+    """The base form of a meeting room action; `item` is the agenda item it concerns, if any."""
 
     act = forms.UUIDField(required=False)
     at = MomentField(required=False)

@@ -275,7 +275,7 @@ def _load_office_and_unit_names(
 
 
 def _summarize_delegates(meeting: Meeting, held: rules.MeetingState, *, alone: bool) -> Delegates | None:
-    """Summarise a meeting's representatives, if any: always for a hearing, otherwise only with `alone` (print)."""
+    """Summarise a meeting's representatives: always for a hearing, otherwise only for a printout (`alone`)."""
     if held.procedure is None or held.procedure.eligible not in REPRESENTATIVE_ELECTORATES or not held.roll:
         return None
     if not alone and not held.procedure.answer_opinions:

@@ -150,7 +150,7 @@ class RoomPage:
 
 
 def compute_room_phase(state: meeting_rules.MeetingState, now: datetime) -> str:
-    """Return the meeting room's phase: wanted, before, open, broken or over.
+    """Return the meeting room page's phase: "wanted" (no date yet), "before", "open", "broken" or "over".
 
     A meeting without a procedure is open from its announced start.
     """

@@ -12,7 +12,7 @@ from mulin.core.refusals import require
 
 
 def get_act_time(said: MeetingEntry) -> datetime:
-    """Return the time at which an act happened, which may precede the time its entry was written."""
+    """Return when an action took place in the meeting, which may be before its entry was written."""
     return datetime.fromisoformat(said.payload["at"])
 
 

@@ -55,7 +55,7 @@ class Resolution:
 
 @dataclass(frozen=True)
 class DiaryInput:
-    """The content of a diary entry; `replaces` are the times of the earlier versions that its writer had seen."""
+    """The submitted content of a diary entry; `replaces` lists the earlier versions that its writer had seen."""
 
     text: str
     community: Place

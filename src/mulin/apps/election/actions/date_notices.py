@@ -36,31 +36,33 @@ def get_election_slot(held: ElectionTransaction) -> Slot:
 
 
 def _find_arranged(row: Election) -> QuerySet[Voter]:
+    """Return the voters who give or hold a proxy, or who are assigned to a mobile ballot box."""
     return row.voters.filter(Q(holder__isnull=False) | Q(held__isnull=False) | Q(box__mobile=True)).order_by("pk")
 
 
 def list_concerned(row: Election) -> list[Person]:
-    """Return the candidates, and the voters who have arranged something: a proxy, or the mobile box."""
+    """Return the people whom a change affects: candidates, and voters with a proxy or a mobile ballot box."""
     standing = row.candidates.filter(withdrawn=False).select_related("person")
     people = [one.person for one in standing] + [one.person for one in _find_arranged(row).select_related("person")]
     return [person for person in people if person]
 
 
 def list_unregistered(row: Election) -> list[tuple[str, Addressee]]:
-    """Return, with their app, the candidates and voters concerned who are known only by name."""
+    """Return the app label and addressee of each affected candidate or voter who has no person record."""
     lists = row.candidates.filter(withdrawn=False), _find_arranged(row)
     lines = [line for rows in lists for line in rows.filter(person=None).exclude(name=ERASED_NAME).values_list("uuid")]
+    # The join to the proxies held repeats a voter who holds several, so duplicates are dropped.
     return [(direct_recipients.APP, bare_names.address_line(line, row.place.path)) for (line,) in dict.fromkeys(lines)]
 
 
 def find_names(lines: Collection[UUID]) -> Iterator[tuple[UUID, str]]:
-    """Yield the uuid and name of the given candidates, with the note that tells namesakes apart, and voters."""
+    """Yield the uuid and display name of each candidate and voter with one of these uuids."""
     yield from ((one.uuid, str(one)) for one in Candidate.objects.filter(uuid__in=lines))
     yield from Voter.objects.filter(uuid__in=lines).values_list("uuid", "name")
 
 
 def notify_election_date_change(held: ElectionTransaction, before: Slot, after: Slot | None, why: str = "") -> None:
-    """Tell those concerned."""
+    """Notify the affected candidates and voters that an election was rescheduled or cancelled."""
     with translation.override("zh-hans"):
         subject = AppointmentSubject(
             held.number, STYLE, str(held.row), reverse("election:election", args=[held.number])

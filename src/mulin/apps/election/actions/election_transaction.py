@@ -50,7 +50,7 @@ class ElectionTransaction(ElectionFile, FoldedTransaction[ElectionState]):
         return self.row.thread
 
     def check_entry(self, entry: EntryData) -> ElectionState:
-        """Apply the election's rules."""
+        """Return the election's state after an entry, raising `Refusal` if the rules forbid the entry."""
         return fold.apply_election_entry(self.state, entry)
 
     def project_entry(self, _entry: EntryData, before: ElectionState, /) -> None:

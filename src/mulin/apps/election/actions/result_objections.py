@@ -53,7 +53,7 @@ def object_to_result(
 
 
 def _get_acting_body(held: ElectionTransaction) -> str:
-    """Return whether the actor acts as the higher body or as the election committee."""
+    """Return the body for which the viewer acts: the higher body or the election committee."""
     by = held.writer.by
     return HIGHER if by.ref == SYSTEM.ref or may_oversee_election(by, held.row) else COMMITTEE
 

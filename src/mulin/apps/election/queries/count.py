@@ -130,7 +130,7 @@ def list_reading_differences(file: ElectionFile, vote: Vote, sheet: Sheet) -> li
 
 @dataclass(frozen=True)
 class CandidateResultRow:
-    """One name in a vote's result; `piles` holds its totals in each published group of tables."""
+    """One candidate's row in a vote's result; `piles` holds the totals per published group of counting tables."""
 
     name: str
     line: tally.Line
@@ -201,7 +201,7 @@ class VoteReport:
 
 
 def _get_pile_line(sums: tally.Sums, line: tally.Line) -> tally.Line:
-    """Return a name's totals in one pile, or a line without votes for a name written in only elsewhere."""
+    """Return a name's totals in one group of counting tables, with no votes if it was written in only elsewhere."""
     void = sums.void_posts[line.post]
     absent = tally.Line(line.post, line.name, 0, 0, sums.papers - void, void, written=True)
     return next((one for one in sums.lines if (one.post, one.name) == (line.post, line.name)), absent)

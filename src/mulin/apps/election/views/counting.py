@@ -254,7 +254,7 @@ def show_seat_status(request: Request, uuid: UUID) -> HttpResponse:
 
 @declare_page_access(everybody=True)
 def show_offline_seat_shell(request: Request) -> HttpResponse:
-    """Show the empty page that replaces a typist's page offline and that the device fills in."""
+    """Show the empty typist's page that a device caches and fills in while it is offline."""
     return render(request, "election/shell.html")
 
 

@@ -77,7 +77,7 @@ def build_community_link(place: Place) -> Link:
 
 
 def build_community_subject(place: Place, provisions: Sequence[Provision] = ()) -> ActionSubject:
-    """Return a community's self-government page as the subject of an action page."""
+    """Return the title and links that head an action page about a community's self-government."""
     return ActionSubject(
         title=place.title,
         url=build_community_link(place).href,

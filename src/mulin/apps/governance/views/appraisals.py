@@ -36,7 +36,7 @@ def _list_committee_members(request: Request, meeting: Meeting) -> list[Listed]:
 
 
 def _read_recorded_votes(meeting: Meeting, members: list[Listed]) -> dict[str, int]:
-    """Return the recorded votes by form field. The list may have changed since; namesakes keep their order."""
+    """Return a meeting's recorded appraisal votes by form field; namesakes are matched in list order."""
     ratings, votes = list(Rating.objects.filter(review__meeting=meeting)), {}
     for line in members:
         member = ServingMember(line.person, line.name)

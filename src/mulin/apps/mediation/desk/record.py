@@ -139,7 +139,7 @@ STAGES = (_("征询"), _("调解"), _("签订协议"), _("送达"), _("履行回
 
 
 def _resolve_party(form: Form, name: str, by: Viewer) -> actions.Who:
-    """A resident, a guest where an outsider's telephone is given, or else a name."""
+    """Resolve a typed party to a resident, to a guest if an outsider's telephone is given, or else to a name."""
     typed = form.cleaned_data[name]
     rest, phone = split_name_and_phone(typed)
     if (stranger := parse_unregistered_name(rest)) is not None:

@@ -36,7 +36,7 @@ def submit_article_for_review(*, uuid: UUID, by: Viewer, now: datetime) -> Artic
 
 
 def list_authors(article: Article) -> set[str]:
-    """Everybody who wrote in it, added a photo, or changed what is said of one."""
+    """Return everybody who wrote an article's text, added a photo or changed a photo's description."""
     return {
         *article.revisions.values_list("by", flat=True),
         *article.photos.values_list("by", flat=True),

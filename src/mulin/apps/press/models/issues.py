@@ -132,7 +132,7 @@ class Slot(models.Model):
 
     @property
     def edit(self) -> PieceEdit:
-        """Return the editors' decisions about the piece as an `PieceEdit`."""
+        """Return the editors' decisions about the piece as a `PieceEdit`."""
         return PieceEdit(**{name: getattr(self, name) for name in PieceEdit.__dataclass_fields__})
 
 

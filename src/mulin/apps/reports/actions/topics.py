@@ -30,7 +30,7 @@ _NAMED = (Kind.COMMUNITY, Kind.VILLAGE, Kind.COMPOUND)
 
 
 def get_speaker_key(voice: Voice) -> str:
-    """Return a key for counting speakers; a place's anonymous voices count as one, so a flood is no crowd."""
+    """Return a key for counting distinct speakers; all anonymous voices of one place count as one speaker."""
     if voice.speaker_id:
         return f"person {voice.speaker_id}"
     if voice.speaker_group_id:

@@ -1,4 +1,4 @@
-"""The layout of the overview's map: outlines, names, and a pin for each building with running matters. Pure."""
+"""Pure layout of the overview's map: outlines, names, and a pin for each building with open matters."""
 
 from __future__ import annotations
 

@@ -202,7 +202,7 @@ def compute_due_date(station: Station, last: date, now: datetime) -> date:
 def _fit_due_date(
     item: Item, station: Station, others: list[Loan], last: date, now: datetime
 ) -> tuple[date, date] | None:
-    """Return an open due day that does not break later reservations, and the last day the thing is blocked."""
+    """Return a due date on an open day that spares later reservations, and the last day the item is blocked."""
     free = _find_last_free_day(item, others, compute_due_date(station, last, now), now)
     if free is None:
         return None

@@ -69,7 +69,7 @@ class RequestedPeriod:
 
 
 def format_borrower_vacancy_key(group: int, item: int) -> str:
-    """Return the key of the vacancy under which somebody is sought to borrow an item for a group."""
+    """Return the key that identifies the search for a new person to borrow an item for a group."""
     return f"borrower:{group}:{item}"
 
 

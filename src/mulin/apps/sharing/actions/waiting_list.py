@@ -65,7 +65,10 @@ def build_loan_request(item: Item, person: Person, station: Station, now: dateti
 
 
 def require_may_request_loan(person: Person, station: Station, by: Viewer, now: datetime) -> None:
-    """Refuse unless the borrower lives here, the station is in use, and the actor is she, her worker or a keeper."""
+    """Refuse a loan request by a former resident, at a closed station, or by an actor without permission.
+
+    The actor must be the borrower, a worker of the borrower's place, or a keeper of the station.
+    """
     may = (
         is_actor_person(person, by) or by.can(LEND_PERMISSION, person.place_path) or is_station_keeper(by, station, now)
     )
@@ -200,7 +203,7 @@ def close_loan(loan: Loan, state: str, now: datetime, why: str = "") -> None:
 
 
 def require_no_competing_request(rows: list[Loan], by: Viewer, now: datetime) -> None:
-    """Refuse if the keeper who ends these dates of somebody's request has requested one of them too."""
+    """Refuse if the keeper who ends somebody's reservation has a request of their own for the same dates."""
     own = [one for one in loans.list_open_loans(rows[0].item) if is_actor_person(one.person, by)] if rows else []
     require(
         not any(loans.list_competing_requests(one, own, now) for one in rows), _("您自己也要借这一天，请别人来答复。")

@@ -75,6 +75,7 @@ class FillPreview:
 
     @cached_property
     def _written(self) -> tuple[Filled | None, str]:
+        """Return the filled file and "", or None and the reason why it cannot be written."""
         with catch_refusal() as tried:
             require(not self.plan.refusal, self.plan.refusal)
             return write_filled_file(self.opened, self.plan), ""
@@ -142,6 +143,7 @@ class FillPreview:
 
     @property
     def _parts(self) -> tuple[Part, ...]:
+        """Return the labelled sections of a new list; empty for a count table or a pre-filled sheet."""
         return self.opened.layout.parts if self.opened.layout and not (self.opened.has_rows or self.is_counts) else ()
 
     def _name_line(self, line: PlannedRow) -> str:

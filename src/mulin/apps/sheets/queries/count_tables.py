@@ -225,7 +225,10 @@ class ResidentCounter:
         return Measure(tuple(one for one in conditions if one.key not in spoken))
 
     def leans_on_title(self, across: Sequence[Measure | None], down: Sequence[Measure | None]) -> bool:
-        """Whether a cell has no more than a place, a sex and an age, and no label says that all residents are meant."""
+        """Return whether only the title can say who is counted, as some cell names at most a place, sex and age.
+
+        A label that says that all residents are meant makes the title unnecessary.
+        """
 
         def has_plain(measures: Sequence[Measure | None]) -> bool:
             return any(one and all(part.key in {*AREAS, "sex", "age"} for part in one.conditions) for one in measures)
@@ -234,12 +237,12 @@ class ResidentCounter:
         return not general and has_plain(across) and (not down or has_plain(down))
 
     def read_part(self, label: str) -> Measure | None:
-        """Return whom the label of a part of a list means."""
+        """Parse the label of a list's section into the residents that it denotes; None if not understood."""
         area = self._parse_area_label(label, self.opened.place.path)
         return Measure((area,)) if area else labels.parse_count_label(label, self.vocabulary, title=True)
 
     def find_members(self, measure: Measure | None) -> set[int] | None:
-        """Return the residents who meet a measure; None if it says nothing, or cannot be asked."""
+        """Return the ids of the residents who meet a measure's conditions; None if it has none or one is off limits."""
         sets = [self._get_matching_residents(one) for one in measure.conditions] if measure else []
         known = [one[0] for one in sets if one]
         return set.intersection(*known) if known and len(known) == len(sets) else None

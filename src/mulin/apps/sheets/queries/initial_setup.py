@@ -92,7 +92,7 @@ def propose_resident_query(opened: OpenForm, *titles: str, counting: bool = Fals
 
 
 def list_titles(opened: OpenForm, title: str) -> tuple[str, ...]:
-    """Return what may say whom a form lists. Among several sheets, the tab may say more than the title: 90岁以上."""
+    """Return the titles that may say whom a form lists; with several worksheets, first with the tab's name added."""
     several = opened.layout is not None and len(opened.layout.sheets) > 1
     return (f"{title}:{opened.form.sheet}", title) if several else (title,)
 

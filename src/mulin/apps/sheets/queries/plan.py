@@ -161,7 +161,7 @@ class CellFormatter:
 
 
 def _pick_part_of_day(value: Value, heading: str) -> WrittenValue:
-    """Return the year, month or day of a birthday. The wall has only the year, as a text."""
+    """Return the year, month or day of a birth date; a date masked for public posting has only its year."""
     if isinstance(value, date):
         return int(getattr(value, DAY_PARTS[heading]))
     return str(value).removesuffix("年") if heading == "年" else None

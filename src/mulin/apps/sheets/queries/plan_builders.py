@@ -86,7 +86,7 @@ def _plan_resident_list(speller: CellFormatter, reported: Sequence[Person] | Non
 
 
 def _share_out(opened: OpenForm, plan: FillPlan, found: Sequence[RowSubject]) -> list[tuple[int, RowSubject]]:
-    """Return the rows, each with its part of the list. Somebody who fits two parts stands in both."""
+    """Pair each row with its section of the list (`Layout.parts`); a resident who fits two appears in both."""
     parts = opened.layout.parts if opened.layout else ()
     if not parts:
         return [(0, item) for item in found]

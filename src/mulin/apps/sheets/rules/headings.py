@@ -139,7 +139,7 @@ def propose_list_mode(sources: Iterable[str], texts: str) -> RowMode:
 
 
 def drop_unclear_marks(slots: Sequence[Slot], proposed: dict[str, str]) -> dict[str, str]:
-    """Return the sources of a household's row without those like 是否残疾, which may ask about the head or anybody."""
+    """Leave a household list's columns like 是否残疾 unfilled, since they may mean the head or any member."""
     personal = {FACT + key for key in ("mark.disabled", "mark.veteran", "party")}
     unclear = {slot.key for slot in slots if slot.label.startswith("是否") and proposed.get(slot.key) in personal}
     return {key: EMPTY if key in unclear else source for key, source in proposed.items()}

@@ -54,7 +54,7 @@ TOTAL = re.compile("[合总小]计|全(?:街道|社区|镇|村)|总数")
 
 @dataclass(frozen=True)
 class Measure:
-    """The residents that a label denotes. `households` is None if it names neither people nor households."""
+    """The residents that a count table's label denotes; `households` is None if it names no counting unit."""
 
     conditions: tuple[Condition, ...] = ()
     households: bool | None = None
@@ -125,7 +125,7 @@ def parse_count_label(label: str, vocabulary: Mapping[str, Condition], *, title:
 
 
 def add_years(label: str) -> str:
-    """Return a bare band of a table about ages with its unit.
+    """Add the unit 岁 (years old) to an age band that consists only of numbers.
 
     >>> [add_years(one) for one in ("60-69", "80及以上", "低保")]
     ['60-69岁', '80岁及以上', '低保']
@@ -134,7 +134,7 @@ def add_years(label: str) -> str:
 
 
 def list_asides(printed: str, heads: Sequence[str]) -> list[str]:
-    """Return what the brackets of a label say about who is counted.
+    """Return the bracketed parts of a label that qualify who is counted.
 
     >>> list_asides("老年人（不含低保）（人）", ["老年人"])
     ['不含低保']
@@ -146,7 +146,7 @@ def list_asides(printed: str, heads: Sequence[str]) -> list[str]:
 def parse_title_conditions(
     title: str, vocabulary: Mapping[str, Condition], places: Iterable[str], *, counting: bool = False
 ) -> tuple[Condition, ...] | None:
-    """Return whom a title lists, if that is clear. `places` are the names that may stand in it.
+    """Parse a form's title into conditions on residents, or None if unclear; names in `places` are ignored.
 
     A list needs a title that names somebody; a count table whose title names nobody counts everybody.
     """

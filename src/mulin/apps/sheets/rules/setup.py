@@ -152,7 +152,7 @@ def list_form_slots(form: Layout | Document) -> list[Slot]:
 
 
 def list_named_rows(form: Layout) -> list[Row]:
-    """Return the rows of a count table with its totals, from the top. A table in two halves has two for each number."""
+    """Return a count table's rows and total rows from the top; a table in two halves has two per row number."""
     return sorted((*form.rows, *form.total_rows), key=lambda row: row.number) if form.kind == "counts" else []
 
 

@@ -73,7 +73,7 @@ def _normalize_for_loose_match(text: str) -> str:
 
 
 def find_matching_choice(word: Word, choices: Sequence[str]) -> str | None:
-    """Return the single choice that means a word, or None. 其他 never stands in for a missing word.
+    """Return the one drop-down choice that means a value, or None; 其他 (other) is never used as a fallback.
 
     >>> find_matching_choice(Word("低保"), ["低保户", "特困户"])
     '低保户'

@@ -112,7 +112,7 @@ def draw_survey_sample(*, number: str, by: Viewer, now: datetime) -> int:
 
 
 def invite_all_households(*, number: str, by: Viewer, now: datetime) -> int:
-    """Invite every household and return how many; with nobody to pick, no check code is awaited."""
+    """Invite every household to a survey and return how many; no random draw is needed."""
     with write_to_register(by=by, now=now):
         total = max(1, sampling_frame.count_eligible_households(lock_survey(number, by)))
         announce_sampling_method(number=number, seed="每户都问", total=total, fixed=False, by=by, now=now)

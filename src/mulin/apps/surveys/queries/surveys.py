@@ -168,11 +168,13 @@ def weight_sample_answers(survey: Survey) -> tuple[list[CountedAnswer], Any]:
 
 
 def filter_enough_answers(survey: str = "pk") -> Q:
-    """Match the rows whose survey, named by the column `survey`, has enough answers to be published."""
+    """Return the condition that the survey in the column `survey` has enough answers to be published."""
     answers, last = (
         SurveyAnswer.objects.filter(survey=OuterRef(survey), replaced_at=None),
         survey_results.MIN_CELL_SIZE - 1,
     )
+    # A row beyond the offset proves the minimum without counting. The sample and the other answers are published
+    # separately, so either must reach it alone.
     return Q(Exists(answers.filter(stratum="")[last:])) | Q(Exists(answers.exclude(stratum="")[last:]))
 
 

@@ -74,6 +74,7 @@ def notify_help_parties(row: Help, texts: TextsBySide, now: datetime, *, by: Vie
 
 
 def _announce_help(row: Help, now: datetime, by: Viewer, *, on: bool, why: str = "") -> None:
+    """Tell both sides that a help is arranged or, if `on` is false, cancelled."""
     if row.planned_from is None or row.helper is None:
         return
     with override("zh-hans"):

@@ -12,6 +12,8 @@ from mulin.core.forms.fields import TokenField
 
 
 class _OnBehalfForm(forms.Form):
+    """A base form on which a worker also names the resident being acted for."""
+
     key = TokenField(max_length=64)
     who = forms.CharField(label=_("替谁记"), max_length=200, help_text=_("扫邻里卡，或者写姓名和门牌"))
 

@@ -1,4 +1,4 @@
-"""Comparable identities of the people in a help, so that nobody holds two roles."""
+"""Identifying the people in a help, so that nobody holds two roles in it."""
 
 from __future__ import annotations
 

@@ -84,6 +84,7 @@ ANONYMOUS = Speaker()
 
 
 def _place_code(path: str) -> str:
+    """Return the community's code in a place path, or the sub-district's if the path has no community."""
     codes = path.strip("/").split("/")
     return codes[1] if len(codes) > 1 else codes[0]
 

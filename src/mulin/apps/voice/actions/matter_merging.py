@@ -109,6 +109,8 @@ def merge_matters(*, number: str, into: str, by: Viewer, now: datetime, reason: 
         for row in voices:
             facts = build_link_payload(home, row, reason.strip(), same, follows=row.thread.number in follow)
             home.apply_entry("linked", facts | build_limit_payload(away.state.limits.get(row.thread.number)))
+        # Checked only after linking, because an older voice may just have brought the surviving matter's deadline
+        # forward.
         if due and home.state.due and home.state.phase in UNANSWERED and due < home.state.due:
             raise _build_postponement_refusal(due, into)
         _move_voice_links(voices, away=away.matter, home=home.matter, by=by, now=now, reason=reason.strip())

@@ -108,7 +108,7 @@ def _list_matter_voices(matter: int) -> list[Voice]:
 
 
 def _remove_request_to_assess(number: str) -> None:
-    """Take the request to assess out of the waiting messages of a matter; what the unit reported is still news."""
+    """Remove the request to evaluate from a matter's unsent notifications, keeping the unit's report in them."""
     rows = list(Notification.objects.filter(about=number, done_at=None, text__contains=REQUEST))
     for row in rows:
         row.text = row.text.replace(REQUEST, "")

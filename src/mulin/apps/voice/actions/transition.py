@@ -44,7 +44,7 @@ def forbid_speaker_addresses(payload: Mapping[str, Any], voices: QuerySet[Voice]
 
 @dataclass
 class MatterTransaction(FoldedTransaction[rules.MatterState]):
-    """A locked matter with its state; its rows follow the `new_entries` only in `save_and_notify`."""
+    """A locked matter with its state; new entries reach its database rows only in `save_and_notify`."""
 
     matter: Matter
     new_entries: list[EntryData] = field(default_factory=list)
@@ -61,7 +61,7 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
         return self.matter.thread
 
     def apply_entry(self, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> rules.MatterState:
-        """Apply an entry that also says who `relayed` it."""
+        """Apply an entry to the matter, adding who in the unit gave the answer if a worker relayed it."""
         return super().apply_entry(verb, {**payload, **self.relayed}, on_behalf_of=on_behalf_of)
 
     def check_entry(self, entry: EntryData) -> rules.MatterState:
@@ -75,7 +75,7 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
         return after
 
     def project_entry(self, entry: EntryData, _before: rules.MatterState, /) -> None:
-        """Keep the entry for `save_and_notify`."""
+        """Queue the entry, so that `save_and_notify` later updates the rows and notifies the speakers."""
         self.new_entries.append(entry)
 
     def save_and_notify(self) -> Matter:

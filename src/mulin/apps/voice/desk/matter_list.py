@@ -1,4 +1,4 @@
-"""事项: the list of matters for workers, secretaries and the office."""
+"""The staff list of matters (事项), for workers, secretaries and the office."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""粘贴群聊: a worker pastes messages from a chat group and ticks those that are reports. The rest is not stored."""
+"""The page on which a worker pastes a group chat (粘贴群聊) and ticks the reports; the rest is not stored."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ def _build_source_key(message: ChatMessage) -> str:
 
 
 class ChatForm(PasteForm):
-    """Pasted messages, each with a tick, its speaker and its time."""
+    """A form for pasted chat messages, each with a checkbox, its speaker and its time."""
 
     community = forms.ModelChoiceField(
         label=gettext_lazy("社区"), queryset=Place.objects.none(), to_field_name="path", empty_label=None

@@ -26,7 +26,7 @@ from mulin.core.refusals import Refusal
 
 
 class Unclear(Exception):  # noqa: N818 - not a fault: a question back
-    """The name and door do not identify the speaker; the form asks the worker to pick one."""
+    """The error raised when a name and door do not identify the speaker, so that the worker must pick one."""
 
 
 class _NameLookup(NamedTuple):

@@ -106,6 +106,7 @@ def find_overdue_at(until: datetime) -> OverdueByThread:
 
 def find_overdue_at_each(ends: Sequence[datetime]) -> list[OverdueByThread]:
     """Return the overdue matters at each of several moments, reading the entries once."""
+    # The entries are read only if some moment is missing from the cache, and then once for all moments.
     together = cache(lambda: _fold_overdue_matters(ends))
 
     def at(until: datetime) -> OverdueByThread:

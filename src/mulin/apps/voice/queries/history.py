@@ -1,4 +1,4 @@
-"""The history of a voice or matter for staff: the lines of `build_thread_history` in administrative terms."""
+"""The history of a voice or matter for staff, worded in administrative terms."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Speakers' input for those who work on a matter: locations and supplements, never identities.
+"""The locations and supplements that a matter's speakers gave, without their identities.
 
 A unit reads only what the speaker was told beforehand that it would read. Local workers read everything.
 """

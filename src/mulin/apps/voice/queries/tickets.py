@@ -55,6 +55,8 @@ _ENDINGS = {"delivered", "explained", "answered", "referred", "withdrawn"}
 
 
 class _ReplyStep(NamedTuple):
+    """One register entry of a ticket's voice or matter, as the reply to the hotline reports it."""
+
     seq: int
     verb: str
     actor: str

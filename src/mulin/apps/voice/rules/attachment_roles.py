@@ -1,4 +1,4 @@
-"""The roles of the files that a resident sends: with her report, with an addition, and with her evaluation."""
+"""The roles of the files that a resident sends with a voice, a supplement or an evaluation."""
 
 RESIDENT_PHOTO_ROLES = ("said", "added", "judged")
 RECORDING_ROLES = ("said_aloud", "added_aloud", "judged_aloud")

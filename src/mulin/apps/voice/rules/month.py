@@ -1,4 +1,4 @@
-"""A calendar month as a value. Pure."""
+"""A calendar month as a value object, without database or clock."""
 
 from __future__ import annotations
 

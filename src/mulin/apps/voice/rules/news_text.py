@@ -302,6 +302,7 @@ def _vary_solved_headline(key: str, title: str, done: str, deck: str) -> tuple[s
 
 
 def _describe_closing_deck(fact: Payload, days: int) -> tuple[str, int]:
+    """Return the subheading and news weight of a closed matter's story, by its outcome."""
     decks = {
         "solved": (f"从说起来到解决，{format_chinese_count(max(1, days))}天", 6),
         "explained": ("没有办成，为什么", 5),

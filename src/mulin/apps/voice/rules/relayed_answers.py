@@ -1,4 +1,4 @@
-"""Who in a unit gave an answer, and when, where a worker records it for the unit; never stored as a name."""
+"""The source and time of a unit's answer that a worker records for it; the source is never stored as a name."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""说说心里话: the page on which a resident reports something without an account."""
+"""The page on which a resident submits a voice without an account (说说心里话)."""
 
 from __future__ import annotations
 

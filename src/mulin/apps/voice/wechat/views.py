@@ -30,6 +30,7 @@ SESSION_LENGTH = timedelta(hours=2)  # signing in again takes one press, so a vi
 
 
 def _get_sender(request: Request, now: datetime) -> links.Sender:
+    """Return the hashed openid of the WeChat user identified in this session; empty once that has expired."""
     known = request.session.get(SENDER)
     return known["macs"] if known and now.timestamp() < known["until"] else []
 

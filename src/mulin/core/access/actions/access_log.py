@@ -150,7 +150,7 @@ def seal_pending_access_log(*, now: datetime) -> list[LookSeal]:
 
 
 def list_expired_seals(*, now: datetime, days: int) -> QuerySet[LookSeal]:
-    """Return the seals whose access log rows are all older than `days`, from the oldest on without a gap."""
+    """Return the hourly seals of the access log that are older than `days`, from the oldest on without a gap."""
     young = Look.objects.filter(at__gte=now - timedelta(days=days)).order_by("pk").values_list("pk", flat=True).first()
     rows = LookSeal.objects.filter(hour__lt=now - timedelta(days=days) - HOUR, tombstone=None)
     return (rows if young is None else rows.filter(last_id__lt=young)).order_by("seq")

@@ -20,7 +20,7 @@ KIND = "access"
 
 @contextmanager
 def write_access_entries(path: str, *, by: Viewer, now: datetime) -> Iterator[PlaceEntryWriter]:
-    """Open a transaction for entries on the access thread of the street of `path`; these run one at a time."""
+    """Open a transaction that writes register entries about logins and roles; one at a time per sub-district."""
     root = path.partition("/")[0] + "/"
     with write_place_entries(root, kind=KIND, title="登录、授权和发卡", by=by, now=now) as acts:
         yield acts

@@ -1,4 +1,4 @@
-"""The second factor of workers: six digits from a phone (TOTP)."""
+"""Actions that set up, verify and reset a worker's second factor (TOTP)."""
 
 from __future__ import annotations
 

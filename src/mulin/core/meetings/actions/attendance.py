@@ -112,7 +112,7 @@ def _process_sheet_line(door: SignInBatch, one: SignInLine) -> Attendance | Refu
 
 @contextmanager
 def _claim_action_token(held: MeetingTransaction, act: uuid.UUID | None) -> Iterator[bool]:
-    """Yield whether a device's action was already applied; a refused one may be sent again."""
+    """Yield whether an action sent by a device was already applied; a refused one may be sent again."""
     if act is None:
         yield False
         return
@@ -123,7 +123,7 @@ def _claim_action_token(held: MeetingTransaction, act: uuid.UUID | None) -> Iter
 
 
 def correct_seat_holder(*, number: str, seat: uuid.UUID, person: Person, by: Viewer, now: datetime) -> Attendance:
-    """Reassign a seat to the right person; speeches and votes recorded for the seat stay with it."""
+    """Reassign a sign-in to the right person; the speeches and votes recorded for it stay with it."""
     with meeting_transaction(number, by=by, now=now) as held:
         row = Attendance.objects.select_related("person").filter(meeting=held.meeting, uuid=seat).first()
         if row is None:

@@ -1,4 +1,4 @@
-"""Details of a meeting's call besides time and room, and who may convene which meeting where."""
+"""The optional details of calling a meeting, and who may convene which meeting where."""
 
 from __future__ import annotations
 

@@ -31,10 +31,10 @@ LONGEST_ANSWER, MOST_LINES = 1000, 2000
 
 @dataclass(frozen=True)
 class NewRollLine:
-    """Somebody for the list: a registered person, or just a name.
+    """A person to add to a meeting's roll: a registered resident, or just a name.
 
-    `affected` by what is talked about; `named`: she agreed that everybody reads her name. A name that is
-    marked as unregistered becomes a guest with that `phone`, so that she is told.
+    `affected`: the agenda affects the person. `named`: the person agreed to be named publicly. A name
+    marked as unregistered becomes a guest with that `phone`, so that the person can be notified.
     """
 
     capacity: str
@@ -47,7 +47,7 @@ class NewRollLine:
 
 
 def _get_name(typed: str, person: Person | None) -> str:
-    """A guest keeps her mark, which tells her from a resident of the same name."""
+    """Return the name for a roll line; a guest keeps the "not registered" mark, to differ from a namesake."""
     return person.name if person and not (person.guest and typed) else typed
 
 
@@ -120,7 +120,7 @@ def add_to_roll(*, number: str, lines: Sequence[NewRollLine], by: Viewer, now: d
 
 
 def remove_from_roll(*, number: str, listed: uuid.UUID, by: Viewer, now: datetime, key: str = "") -> None:
-    """Take somebody off the list. Unless the meeting concerns her otherwise, her call is taken back."""
+    """Remove a person from a meeting's roll, and retract the notice unless the meeting still concerns them."""
     with meeting_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
             line = Listed.objects.filter(meeting=held.meeting, uuid=listed).select_related("person").first()

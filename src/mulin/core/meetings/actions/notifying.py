@@ -1,4 +1,4 @@
-"""Notifications about a meeting: its call, a new date, its cancellation and each item's result.
+"""Notifications about a meeting: its announcement, a new date, its cancellation and each item's result.
 
 The texts are stored and read to residents, so they are Chinese whatever language the worker uses.
 """
@@ -105,12 +105,12 @@ def _retract_needless_calls(
 
 
 def _word_request(name: str) -> str:
-    """Return the start of a message for a name whose line is deleted, so that only the text can say who is meant."""
+    """Return the "please tell <name>" opening of a message for a person whose roll line was deleted."""
     return f"{RETRACTION_PREFIX}请转告{name}，"
 
 
 def _drop_relisted(rows: Sequence[Notification], _now: datetime) -> dict[int, None]:
-    """She is on the list after all: put back, or the line that went was that of her second record."""
+    """Drop the "removed from the roll" notices of people who were put back or are listed under another record."""
     lines = Listed.objects.filter(meeting__thread__number__in={row.about for row in rows})
     found = list(lines.values_list("meeting__thread__number", "person", "name"))
     listed = {(number, person) for number, person, _name in found if person}
@@ -126,7 +126,7 @@ STRUCK_OFF = kinds.NotificationKind("meetings.struck_off", reword=_drop_relisted
 
 
 def retract_call(meeting: Meeting, state: rules.MeetingState, person: Person, now: datetime) -> None:
-    """Somebody left the list: a call that waits is dropped, and one that she may have heard is taken back."""
+    """Cancel the pending meeting notice of a resident removed from the roll, or correct one already sent."""
     if state.phase is not MeetingPhase.NOTICED or state.starts_at is None or state.starts_at <= now:
         return
     if any(one.key == person.pk for one in audience.list_meeting_recipients(meeting, state, state.items)):
@@ -145,7 +145,7 @@ def retract_call(meeting: Meeting, state: rules.MeetingState, person: Person, no
 
 
 def retract_call_by_name(meeting: Meeting, state: rules.MeetingState, line: Listed, now: datetime) -> None:
-    """Ask a worker to tell somebody known only by name, who has heard the call, that she need not come."""
+    """Ask a worker to tell an already notified person, known only by name, not to come to the meeting."""
     if state.phase is not MeetingPhase.NOTICED or state.starts_at is None or state.starts_at <= now:
         return
     number, draft = meeting.thread.number, bare_names.address_line(line.uuid, meeting.place_path)
@@ -204,7 +204,7 @@ def _notify_meeting_called(
 def _withdraw_meeting_call(
     meeting: Meeting, before: rules.MeetingState, after: rules.MeetingState, now: datetime
 ) -> None:
-    """Withdraw the call of a meeting that has begun, was cancelled or lacked a quorum."""
+    """Withdraw the notices announcing a meeting that has begun, was cancelled or lacked a quorum."""
     number, title, was = meeting.thread.number, shorten_title(after.title), _get_slot(before)
     if after.phase is MeetingPhase.CANCELLED and before.phase is MeetingPhase.NOTICED and was and was.starts > now:
         change = DateChange("sitting", was, None, format_for_quoting(after.summary))

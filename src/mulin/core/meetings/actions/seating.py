@@ -145,7 +145,7 @@ class SignInBatch:
         return row
 
     def apply_seat_event(self, row: Attendance, verb: str, **fact: str) -> None:
-        """Apply one event to a seat whose row may not be stored yet."""
+        """Apply one attendance event to a seat whose row may not be stored yet."""
         row.left_at = self.held.apply_entry(verb, {"seat": str(row.uuid), **fact}).seats[str(row.uuid)].left_at
 
     def _find_roll_line(self, one: SignInLine) -> Listed | None:
@@ -171,7 +171,7 @@ class SignInBatch:
         return None if taken and person else rows[0]
 
     def _refuse_namesake(self, who: Person | None, line: Listed | None, name: str) -> None:
-        """Refuse what may be a second seat for one person, signed in both as a resident and some other way."""
+        """Refuse a sign-in that may duplicate another of the same name, one as a resident and one not."""
         key = build_name_key(name)
         for row in self.seats:
             apart = (who and row.person_id) or (line and self.held.state.seats[str(row.uuid)].listed)

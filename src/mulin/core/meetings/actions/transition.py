@@ -26,7 +26,7 @@ _guards: Registry[str, Callable[[Meeting, Viewer], None]] = Registry()
 
 
 def register_guard(name: str, guard: Callable[[Meeting, Viewer], None]) -> None:
-    """Register a check that runs before somebody writes on a meeting, to refuse a party to its business."""
+    """Register a check that runs before any change to a meeting, to refuse a user with a conflict of interest."""
     _guards.add(name, guard)
 
 
@@ -35,7 +35,7 @@ guards = DeprecatedList(register_guard)
 
 @dataclass
 class MeetingTransaction(FoldedTransaction[rules.MeetingState]):
-    """A locked meeting with its state; `lines` are the folded entries and those written since.
+    """A locked meeting with its current state; `lines` are its register entries, including those just written.
 
     An action that finds nothing to do may set `is_unchanged`, which spares saving the meeting's columns.
     """
@@ -50,7 +50,7 @@ class MeetingTransaction(FoldedTransaction[rules.MeetingState]):
         return self.meeting.thread
 
     def check_entry(self, entry: EntryData) -> rules.MeetingState:
-        """Apply the meeting's rules."""
+        """Validate a register entry against the meeting's rules and return the new state."""
         return rules.apply_meeting_entry(self.state, entry)
 
     def project_entry(self, entry: EntryData, before: rules.MeetingState, /) -> None:
@@ -123,7 +123,7 @@ def meeting_transaction(
     act: uuid.UUID | None = None,
     check_permission: bool = True,
 ) -> Iterator[MeetingTransaction]:
-    """Lock a meeting, fold its entries and yield its transaction; its columns are saved at the end.
+    """Lock a meeting, compute its state from its entries and yield a transaction; save its row at the end.
 
     `act` identifies an action that a device may resend, as `key` identifies a form submission.
     Without `check_permission` the caller checks who may act.
@@ -156,7 +156,7 @@ def meeting_transaction(
 
 @contextmanager
 def batch_meeting_actions(number: str, *, by: Viewer, now: datetime) -> Iterator[MeetingTransaction]:
-    """Run several actions on one meeting atomically, locking and folding it only once.
+    """Run several actions on one meeting atomically, locking it and computing its state only once.
 
     Catch refusals outside the block. Yields the meeting's initial state, for reading only.
     """

@@ -18,7 +18,7 @@ from mulin.core.records.writing import load_thread_entries
 
 
 def load_meeting_state(meeting: Meeting) -> rules.MeetingState:
-    """Fold a meeting's entries into its state, in one query."""
+    """Compute a meeting's state from its register entries, in one query."""
     found = rules.fold_meeting_entries(load_thread_entries(meeting.thread))
     assert found is not None  # noqa: S101  the row exists only behind its first entry
     return found

@@ -71,7 +71,7 @@ def find_resident_by_typed_name(line: str, meeting: Meeting, viewer: Viewer) -> 
 
 
 def match_pasted_names(text: str, meeting: Meeting, viewer: Viewer) -> list[tuple[str, Person | None, str]]:
-    """Every line of a pasted list but its heading, with the resident it means and the telephone on it."""
+    """Return each line of a pasted name list, except its heading, with the matching resident and telephone."""
     found, doubts = [], []
     for typed in text.splitlines():
         rest, phone = split_name_and_phone(typed)
@@ -88,7 +88,7 @@ def match_pasted_names(text: str, meeting: Meeting, viewer: Viewer) -> list[tupl
 
 
 def list_seats_of_logins(meeting: Meeting, refs: Collection[str]) -> set[str]:
-    """Return the seats of the people behind the given logins, matched as residents or else by name."""
+    """Return the meeting seats of the people behind the given logins, matched as residents or else by name."""
     hers = Q(pk__in=[])
     for login in Login.objects.filter(uuid__in=parse_ref_uuids(refs, "login:")).select_related("person", "resident"):
         hers |= Q(name=login.display_name) & (Q(person=None) | Q(office__isnull=False))

@@ -34,7 +34,7 @@ def parse_procedure_row(row: ProcedureVersion) -> Any:
 
 
 def apply_local_figures(street: Any, row: LocalFigures | None) -> Any:
-    """Return rules with a community's overrides; one lapses when the law or the sub-district becomes stricter."""
+    """Return rules with a community's overrides, dropping any that a stricter law or sub-district rule voids."""
     if row is None:
         return street
     kind, figures, sources = rule_kinds.get_rule_kind(street.code), json.loads(row.figures), json.loads(row.sources)

@@ -1,4 +1,4 @@
-"""Event types on a meeting's thread that an app writes and folds itself; the meeting's fold skips them."""
+"""Event types on a meeting's thread that an app writes and replays itself; the meeting's rules skip them."""
 
 from __future__ import annotations
 

@@ -36,7 +36,7 @@ def list_roll_violations(procedure: Procedure, meeting: MeetingState) -> Iterato
 
 
 def list_call_violations(procedure: Procedure, meeting: MeetingState) -> Iterator[str]:
-    """Yield what a meeting's call lacks, or contains without being allowed to."""
+    """Yield the details that a meeting's announcement lacks, or contains without being allowed to."""
     if procedure.consent and not meeting.consented:
         yield _("调解要各方都同意，公开开会也要各方都同意：请先在“调解”里登记。")
     if meeting.urgent and not procedure.short_notice:

@@ -1,4 +1,4 @@
-"""A meeting's state machine, as a fold over its register entries.
+"""A meeting's state machine, which computes the state from the meeting's register entries.
 
 Only `apply_meeting_entry` knows which event may follow which. An action calls it before it writes, and `mulin verify`
 calls it again for every stored entry: both must agree. Entries name nobody: seats and offices are uuids.

@@ -73,7 +73,7 @@ def count_entitled_voters(meeting: MeetingState) -> int:
 
 
 def has_voting_right(procedure: Procedure, meeting: MeetingState, seat: Seat) -> bool:
-    """Return whether a seat has a vote: its capacity is eligible, and it is on the roll if there is one."""
+    """Return whether an attendee has a vote: the capacity is eligible, and on the roll if there is one."""
     who = ELIGIBLE[procedure.eligible]
     if not who:
         return True

@@ -101,7 +101,7 @@ class Procedure:
         return self.sources.get(name, LOCAL)
 
     def facts(self) -> dict[str, Any]:
-        """Serialise the procedure for a register entry, so that a fold needs no table; sources are left out."""
+        """Serialise the procedure, without sources, for a register entry, so that replaying needs no query."""
         return {name: _to_json_value(getattr(self, name)) for name in FACTS}
 
 

@@ -137,7 +137,7 @@ def _make_share_describer(name: str) -> Callable[[Procedure], str]:
 
 
 def _make_optional_describer(name: str, words: object) -> Callable[[Procedure], str]:
-    """Return a function that gives the text if a procedure has that field set; `n` stands for its value."""
+    """Return a function that formats a text with a procedure field's value as `n`, if that field is set."""
     return lambda one: str(words) % {"n": getattr(one, name)} if getattr(one, name) else ""
 
 

@@ -95,7 +95,7 @@ def apply_meeting_called(state: MeetingState, said: MeetingEntry) -> MeetingStat
 
 
 def _reset_invitation_answers(state: MeetingState, guests: Collection[str]) -> Mapping[str, InvitationState]:
-    """Clear the answers of invitees who accepted another date; entries of earlier releases name none."""
+    """Clear the answers of invitees who accepted an earlier date; entries from older releases list none."""
     return {name: replace(one, answer="") if name in guests else one for name, one in state.invited.items()}
 
 

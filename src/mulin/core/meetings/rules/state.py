@@ -1,4 +1,4 @@
-"""A meeting's state as folded from its entries. It names nobody: seats and offices are uuids."""
+"""A meeting's state, computed from its register entries. It names nobody: seats and offices are uuids."""
 
 from __future__ import annotations
 
@@ -170,7 +170,7 @@ class AdjournedSitting:
 
 @dataclass(frozen=True)
 class MeetingState:
-    """The state of a meeting, folded from its entries.
+    """The state of a meeting, computed from its register entries.
 
     `sitting` goes up each time the meeting is called again after lacking a quorum; seats of earlier
     sittings stay. `entitled` is the number of voters where nobody is listed by name.

@@ -51,7 +51,7 @@ class RollPasteTarget:
         ]
 
     def add_party(self, party: Sequence[Person | GuestDetails], line_key: str, options: Mapping[str, Any]) -> None:
-        """Add residents to the roll in the chosen capacity, and guests without a vote: a nickname earns none."""
+        """Add one pasted line's people to the roll: residents in the chosen capacity, guests without a vote."""
         how = self._build_action_kwargs()
         lines = [
             actions.NewRollLine(options["capacity"], who)

@@ -78,7 +78,7 @@ def _build_facts_context(row: Meeting, state: rules.MeetingState) -> dict[str, A
 def build_meeting_subject(
     row: Meeting, context: Callable[[], Mapping[str, Any]] = dict, *, facts: str = ""
 ) -> ActionSubject:
-    """Return a meeting as the subject of an action page; `facts` replaces the template beside the form."""
+    """Return the title and links that head an action page about a meeting; `facts` is the side template."""
     link = build_meeting_link(row)
     return ActionSubject(
         title=link.label,

@@ -77,7 +77,7 @@ def add_meeting(request: Request) -> HttpResponse:
 
 
 def _require_statutory_notice_period(data: dict[str, Any], state: rules.MeetingState, now: datetime) -> None:
-    """Refuse a new meeting day that leaves less than the legal notice period, as a call is published at once.
+    """Refuse a meeting date that leaves less than the legal notice period, since the date is published at once.
 
     Meetings in the past are entered from paper and are not checked.
     """

@@ -50,7 +50,7 @@ class TemplateGateway(ABC):
         """Send a message through a template, or raise OSError."""
 
     def send(self, *, to: str, text: str, key: str) -> None:
-        """Send free text as the template's `news`."""
+        """Send free text through the general template, as its `news` variable."""
         self.send_template(build_text_message(to, text, key, timezone.now()))
 
 
@@ -105,7 +105,7 @@ class FittingGateway(TemplateGateway):
         """Return whether the provider accepts the value for the template's variable `name`."""
 
     def fit(self, message: Message) -> Message:
-        """Return the message as it would be sent; its `whole` says whether nothing was left out."""
+        """Return the message as fitted to a template; its `whole` flag is false if anything was left out."""
         return template_filling.fit_message_to_template(
             message, self.account.templates, self.accepts, opens_link=self.opens_link
         )

@@ -44,7 +44,7 @@ def _join_sentences(*parts: str) -> str:
 
 
 def _list_text_splits(text: str, template: Template, typed_from: int) -> Iterator[dict[str, str]]:
-    """Yield the ways to divide a text over `news` and `note`: between sentences, or at a comma in typed text."""
+    """Yield the ways to split a text over the variables `news` and `note`: between sentences, or at a comma."""
     names, text = [name for name in ("news", "note") if template.uses_variables(name)], text.removesuffix("。")
     if not text:
         yield {}

@@ -57,7 +57,7 @@ class Correction:
     right: str
 
     def text(self) -> str:
-        """Return the correction as the JSON text that is sealed."""
+        """Return the correction as JSON, to be stored as a sealed text."""
         return json.dumps({"field": self.field, "wrong": self.wrong, "right": self.right}, ensure_ascii=False)
 
     @classmethod

@@ -30,7 +30,7 @@ def clean_mark_value(kind: MarkKind, text: str) -> str:
 
 
 def set_mark_checked(mark: Mark, kind: MarkKind, viewer: Viewer, today: date) -> None:
-    """Set a mark as confirmed today and compute its next review date; the caller saves."""
+    """Record that a resident's mark was reviewed today and compute its next review date; the caller saves."""
     mark.checked_on, mark.checked_by, mark.check_due_on = today, viewer.ref, compute_review_date(today, kind.months)
 
 

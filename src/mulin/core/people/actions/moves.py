@@ -74,7 +74,7 @@ def record_departure(
     died: bool = False,
     day_unknown: bool = False,
 ) -> Person:
-    """Record that a person moved away or died; their voices stay. `died` also ends what outlasts a move."""
+    """Record that a person moved away or died, keeping their reports; a death also ends what survives a move."""
     require_permission_at(by, "people.edit", person.place_path)
     day = on or to_local_date(now)
     if day > to_local_date(now):

@@ -43,7 +43,7 @@ class HouseholdRow:
 
     @property
     def has_head(self) -> bool:
-        """Whether exactly one member is recorded as the head, or there is only one and nothing says otherwise."""
+        """Whether the household has exactly one recorded head, or a single member who counts as its head."""
         relations = [one.relation for one in self.members]
         return relations.count(Relation.HEAD) == 1 or (relations == [""] and self.has_door)
 

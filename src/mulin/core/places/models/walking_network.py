@@ -52,6 +52,6 @@ class WayEdit(models.Model):
 
 
 class MapVersion(models.Model):
-    """A single row whose token changes whenever ways, edits, facilities or buildings do (`places.walking_network`)."""
+    """A single row whose token changes with any path, facility or building, to invalidate cached walking maps."""
 
     token = models.CharField(max_length=36)

@@ -62,7 +62,9 @@ def list_band_arrangements(band: tuple[int, ...]) -> list[tuple[Column, ...]]:
 
 @cache
 def list_band_transitions(count: int) -> tuple[tuple[tuple[int, tuple[int, ...]], ...], ...]:
-    """For each bitmask of placed stories, list the next bands: the first unplaced story and up to two others.
+    """List, for each set of stories already on a page, the groups of stories that can form the next band.
+
+    A set is a bitmask; a band has the first unplaced story and up to two others.
 
     Examples
     --------
