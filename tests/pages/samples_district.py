@@ -22,7 +22,7 @@ from tests.project.district.mock_streets import MockStreet
 
 def keep(street: MockStreet) -> None:
     now = timezone.now()
-    months = [month.text for month in Period.ending_now(now, 2).months]
+    months = [month.text for month in Period.ending_this_month(now, 2).months]
     query, parts = {"entry": "5", "last": months[1], "month": months[0]}, ("status", "history", "figures", "distances")
     answers = {part: street.answer(part, query) for part in (*parts, "methods")}
     polling.store_poll_result(Street.objects.get(name=street.name), PollResult(**answers), now)

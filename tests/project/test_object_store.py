@@ -207,10 +207,10 @@ def test_the_prefix_of_another_street_is_refused(town: Town) -> None:
 @pytest.mark.postgresql
 def test_a_second_server_joins_only_through_the_same_store(town: Town, store: dict[str, str]) -> None:
     try:
-        assert peer_checks.WorkerPresence().join() == ""
+        assert peer_checks.WorkerPresence().join_servers() == ""
         assert peer_checks.find_server_conflict() == ""
         for other in ({}, store | {"MULIN_S3_PREFIX": "b"}):
             with use(other):
-                assert "does not share the files" in peer_checks.WorkerPresence().join()
+                assert "does not share the files" in peer_checks.WorkerPresence().join_servers()
     finally:
         connection.close()

@@ -228,12 +228,15 @@ def show_organisation(request: Request, group: UUID) -> HttpResponse:
 def add_organisation(request: Request) -> HttpResponse:
     """Show and handle the form that registers an organisation."""
 
-    def run(form: NewGroupForm) -> str:
+    def save_new_organisation(form: NewGroupForm) -> str:
         given = {name: value for name, value in form.cleaned_data.items() if name != "based_on"}
         return reverse("group", args=[actions.create_group(by=request.viewer, now=timezone.now(), **given).uuid])
 
     action = Action(
-        _("新增单位"), run, partial(NewGroupForm, viewer=request.viewer), note=_("名称、电话和接听时间是公开的。")
+        _("新增单位"),
+        save_new_organisation,
+        partial(NewGroupForm, viewer=request.viewer),
+        note=_("名称、电话和接听时间是公开的。"),
     )
     return serve_action(request, ActionSubject(title=_("单位与组织"), url=reverse("groups")), action)
 

@@ -74,7 +74,7 @@ class MeetingStatistics:
             *((name, MATTERS[name], len(numbers)) for name, numbers in self.matters.items()),
         ]
 
-    def add(self, other: MeetingStatistics) -> None:
+    def add_statistics(self, other: MeetingStatistics) -> None:
         """Add another place's figures to these."""
         self.held += other.held
         for name, n in other.people.items():
@@ -187,7 +187,7 @@ def show_yearly_meeting_report(request: Request) -> HttpResponse:
     for place in _list_viewer_places(viewer):
         if place.path in found or place.kind != Kind.STREET:
             one = found.get(place.path, MeetingStatistics())
-            whole.add(one)
+            whole.add_statistics(one)
             rows.append(PlaceRow(place, one.cells()))
     listing = Listing(
         title=_("%(year)s年会议统计") % {"year": year},

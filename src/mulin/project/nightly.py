@@ -81,7 +81,7 @@ def run_verify_job(work: JobRun) -> None:
 
     Staff may be writing meanwhile, so a finding counts only if a second pass finds it too.
     """
-    with work.held():
+    with work.keep_lease_alive():
         found = set(checks.run_integrity_checks())
         if found:
             found &= set(checks.run_integrity_checks())

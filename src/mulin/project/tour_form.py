@@ -55,7 +55,7 @@ def build_form_scene() -> FormScene | None:
     viewer, data, whole = (
         build_login_viewer(login, today=to_local_date(now)),
         bytes(form.blank),
-        FormSetup.load(form.setup),
+        FormSetup.from_json(form.setup),
     )
     setup = replace(
         whole, slots={key: one if one.fact in PUBLIC_FACTS else SlotAssignment() for key, one in whole.slots.items()}

@@ -58,7 +58,10 @@ def test_rules_are_read_back_from_an_entry_with_their_sources(code):
     rules = replace(SHIPPED[code], starts_on=date(2027, 3, 1), sources={"proxies": "省选举办法"})
     facts = json.loads(json.dumps(rules.facts()))
     assert parse_election_rules(facts) == rules
-    assert (parse_election_rules(facts).source("proxies"), parse_election_rules(facts).source("void")) == (
+    assert (
+        parse_election_rules(facts).get_legal_source("proxies"),
+        parse_election_rules(facts).get_legal_source("void"),
+    ) == (
         "省选举办法",
         "local",
     )

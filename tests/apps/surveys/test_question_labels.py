@@ -19,9 +19,9 @@ from mulin.core.refusals import Refusal
 def scale(low: str, high: str) -> rules.Question:
     form = QuestionForm({"kind": "scale", "label": "价钱合适吗？", "low": low, "high": high}, before=[])
     assert form.is_valid()
-    asked = form.question()
+    asked = form.build_question()
     rules.require_valid_question(asked, [])
-    return rules.parse_stored_question(json.loads(json.dumps(asked.plain())))
+    return rules.parse_stored_question(json.loads(json.dumps(asked.to_stored_dict())))
 
 
 @pytest.mark.parametrize("typed", [False, True])
@@ -35,14 +35,14 @@ def test_a_scale_is_offered_with_its_own_ends(*, typed: bool) -> None:
 
 def test_a_scale_has_both_ends_or_the_usual_ones() -> None:
     assert scale("", "").steps == ["1 很不好", "2", "3", "4", "5 很好"]
-    assert "ends" not in scale("", "").plain()
+    assert "ends" not in scale("", "").to_stored_dict()
     for low, high in (("太贵了", ""), ("好", "好")):
         with pytest.raises(Refusal, match="两头都要写"):
             scale(low, high)
 
 
 def test_only_the_yearly_questions_are_translated() -> None:
-    stored = json.dumps([one.plain() for one in yearly.QUESTIONS])
+    stored = json.dumps([one.to_stored_dict() for one in yearly.QUESTIONS])
     with translation.override("en"):
         assert all(
             text.isascii() for one in list_localized_questions(Survey(questions=stored, yearly=1)) for text in one.texts

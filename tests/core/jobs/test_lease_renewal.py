@@ -25,7 +25,7 @@ def reckon_for_long(_word: str) -> None:
     """In a process of its own: hold the lease for longer than anybody waits."""
 
     def run(work: JobRun) -> None:
-        with work.held():
+        with work.keep_lease_alive():
             say("reckoning")
             time.sleep(600)
 
@@ -38,7 +38,7 @@ def test_the_lease_is_renewed_while_it_reckons() -> None:
     seen = []
 
     def run(work: JobRun) -> None:
-        with work.held():
+        with work.keep_lease_alive():
             first = Job.objects.get(pk=work.job.pk).lease_until
             for _ in range(1000):
                 seen.append(Job.objects.get(pk=work.job.pk).lease_until)
@@ -59,7 +59,7 @@ def test_the_lease_is_renewed_while_it_reckons() -> None:
 @pytest.mark.django_db(transaction=True)
 def test_whoever_lost_the_lease_meanwhile_has_no_effect() -> None:
     def run(work: JobRun) -> None:
-        with work.held():
+        with work.keep_lease_alive():
             other = claim_next_job(timezone.now() + SOON)
             assert other is not None
             assert other.pk == work.job.pk
@@ -99,7 +99,7 @@ def test_no_job_of_the_night_waits_out_a_long_lease() -> None:
 @pytest.mark.django_db(transaction=True)
 def test_a_stopping_worker_does_not_begin() -> None:
     def run(work: JobRun) -> None:
-        with work.held():
+        with work.keep_lease_alive():
             count(0)
 
     know(run)

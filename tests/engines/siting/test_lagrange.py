@@ -21,7 +21,7 @@ from tests.engines.siting.sample_problems import every_choice, walks
 def test_no_prices_ever_promise_too_much(seed, kernel):
     cost, people = walks(seed, n=10, m=7)
     task = build_median_problem(cost, 3, people)
-    value = {tuple(choice): task.value(choice) for choice in every_choice(7, 3)}
+    value = {tuple(choice): task.compute_total_cost(choice) for choice in every_choice(7, 3)}
     best = min(value.values())
     rng = np.random.default_rng(seed)
     for status in (np.zeros(7, np.int8), np.array([IN, OUT, 0, 0, 0, 0, 0], np.int8)):
@@ -63,7 +63,7 @@ def test_exchanges_are_exact(seed):
                     continue
                 other = chosen.copy()
                 other[place] = j
-                assert profit[place, j] == task.value(chosen) - task.value(other)
+                assert profit[place, j] == task.compute_total_cost(chosen) - task.compute_total_cost(other)
 
 
 @pytest.mark.parametrize("kernel", [True, False])

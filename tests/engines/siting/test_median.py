@@ -75,7 +75,7 @@ def test_lies_are_found_out():
     check = lambda plan: siting.verify(cost, 3, plan, weight=people)  # noqa: E731
     assert check(plan)
     worse = tuple(sorted({*range(9)} - {*plan.sites}))[:3]
-    value = build_median_problem(cost, 3, people).value(list(worse))
+    value = build_median_problem(cost, 3, people).compute_total_cost(list(worse))
     nearest = np.array(worse)[np.argmin(cost[:, worse], axis=1)]
     assert value > plan.value
     assert not check(replace(plan, sites=worse, assign=nearest, value=value, lower_bound=value))
@@ -106,7 +106,7 @@ def test_alternatives_are_other_plans_within_the_margin():
     for other in plan.alternatives:
         assert len(set(other.sites)) == 4
         assert other.sites != plan.sites
-        assert other.value == build_median_problem(cost, 4, people).value(list(other.sites))
+        assert other.value == build_median_problem(cost, 4, people).compute_total_cost(list(other.sites))
         assert plan.value <= other.value <= plan.value * 1.1
     assert [other.value for other in plan.alternatives] == sorted(other.value for other in plan.alternatives)
 

@@ -71,7 +71,7 @@ def test_a_headline_ends_its_lines_where_the_issue_shows_no_word():
     seams = HeadlineBreakCosts(["敲门的人很多，敲门要轻。", "三声敲门，给您送饭。"])
     seam, broken = break_headline("敲门三声响", 3000, 2, seams, CharWidths())
     assert (seam < INSIDE_WORD_COST, broken) == (True, ("敲门", "三声响"))
-    assert HeadlineBreakCosts([]).cost("家里现在最需要什么", 3) == INSIDE_WORD_COST
+    assert HeadlineBreakCosts([]).compute_break_cost("家里现在最需要什么", 3) == INSIDE_WORD_COST
     assert break_headline("敲门三\n声响", 3000, 2, seams, CharWidths()) == (0, ("敲门三", "声响"))
     assert break_headline("一二三四五", 2000, 2, seams, CharWidths()) is None
     assert break_headline("来了18位", 4499, 1, seams, CharWidths()) is None, (

@@ -54,7 +54,7 @@ class MockStreet:
                 "entry_hash": dict(enumerate(self.entries, 1)).get(int(query["entry"])),
             }
         if name == "figures":
-            months = [one.text for one in Period.ending_now(Month(parse_month(query["last"])).start, 12).months]
+            months = [one.text for one in Period.ending_this_month(Month(parse_month(query["last"])).start, 12).months]
             return {
                 "months": months,
                 "least": 10,

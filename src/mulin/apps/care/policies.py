@@ -24,12 +24,12 @@ class _CarePolicy:
 
     path = "person__place_path"
 
-    def own(self, viewer: Viewer) -> Q:
+    def build_own_rows_filter(self, viewer: Viewer) -> Q:
         """Return a filter for the rows that concern the viewer personally."""
         return Q(person__uuid=viewer.person)
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
-        own = self.own(viewer) if viewer.person else _match_nothing()
+        own = self.build_own_rows_filter(viewer) if viewer.person else _match_nothing()
         return rows.filter(own | viewer.build_scope_filter(CARE_PERMISSION, self.path))
 
     def may(self, viewer: Viewer, verb: str, row: Any) -> bool:
@@ -45,7 +45,7 @@ class _CarePolicy:
 class AssessmentPolicy(_CarePolicy):
     """Access to needs assessments: the resident, and the resident's helper while they are paired."""
 
-    def own(self, viewer: Viewer) -> Q:
+    def build_own_rows_filter(self, viewer: Viewer) -> Q:
         """Return a filter for the viewer's own assessments and those of the people the viewer now helps."""
         pairs = Pair.objects.filter(helper__person__uuid=viewer.person, state=ACTIVE).values("person")
         return Q(person__uuid=viewer.person) | Q(person__in=pairs, ended_at=None)
@@ -54,7 +54,7 @@ class AssessmentPolicy(_CarePolicy):
 class HelperPolicy(_CarePolicy):
     """Access to helper rows: the helper, and the residents in an open pair with that helper."""
 
-    def own(self, viewer: Viewer) -> Q:
+    def build_own_rows_filter(self, viewer: Viewer) -> Q:
         """Return a filter for the viewer's own helper row and those of the viewer's helpers."""
         pairs = Pair.objects.filter(person__uuid=viewer.person, state__in=OPEN).values("helper")
         return Q(person__uuid=viewer.person) | Q(pk__in=pairs)
@@ -72,7 +72,7 @@ class PairPolicy(_CarePolicy):
             return rows.filter(own)
         return super().visible(rows, viewer, purpose)
 
-    def own(self, viewer: Viewer) -> Q:
+    def build_own_rows_filter(self, viewer: Viewer) -> Q:
         """Return a filter for the viewer's open pairs as recipient and active pairs as helper."""
         return Q(person__uuid=viewer.person, state__in=OPEN) | Q(helper__person__uuid=viewer.person, state=ACTIVE)
 
@@ -88,7 +88,7 @@ class VisitPolicy(_CarePolicy):
             return rows.filter(viewer.build_scope_filter(CONFIRM, self.path), state=Visit.State.ENDED)
         return super().visible(rows, viewer, purpose)
 
-    def own(self, viewer: Viewer) -> Q:
+    def build_own_rows_filter(self, viewer: Viewer) -> Q:
         """Return a filter for the visits to the viewer, and those by the viewer while the pair is active."""
         return Q(pair__person__uuid=viewer.person) | Q(pair__helper__person__uuid=viewer.person, pair__state=ACTIVE)
 
@@ -98,7 +98,7 @@ class FollowUpPolicy(_CarePolicy):
 
     path = "pair__person__place_path"
 
-    def own(self, viewer: Viewer) -> Q:  # noqa: ARG002
+    def build_own_rows_filter(self, viewer: Viewer) -> Q:  # noqa: ARG002
         """Match no follow-up: residents are notified of the result instead."""
         return _match_nothing()
 

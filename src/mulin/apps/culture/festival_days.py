@@ -101,12 +101,16 @@ class FestivalDays:
 
     def __init__(self, activities: Sequence[Activity], dates: Mapping[int, Sequence[Occasion]]) -> None:
         self.dates = dates
-        apart = [(part, part.parent) for part in activities if part.parent and self._list_outside(part, dates[part.pk])]
+        apart = [
+            (part, part.parent)
+            for part in activities
+            if part.parent and self._list_occasions_outside_festival(part, dates[part.pk])
+        ]
         self.histories = _read_histories({one.thread_id for pair in apart for one in pair})
         rows = Occasion.objects.filter(activity__in=[festival.pk for _part, festival in apart])
         self.keys = {(activity, order): key for activity, order, key in rows.values_list("activity", "order", "pk")}
 
-    def _list_outside(self, part: Activity, rows: Sequence[Occasion]) -> list[Occasion]:
+    def _list_occasions_outside_festival(self, part: Activity, rows: Sequence[Occasion]) -> list[Occasion]:
         hours = [(row.starts_at, row.ends_at) for row in self.dates.get(part.parent_id or 0, ())]
         return [row for row in rows if not _is_covered((row.starts_at, row.ends_at), hours)]
 
@@ -118,7 +122,7 @@ class FestivalDays:
             own = [row for row in self.dates[part.pk] if to_local_date(row.starts_at) == day]
             rests_on = [row.pk for row in self.dates.get(festival.pk, ()) if to_local_date(row.starts_at) == day]
             obstacle, left, when = None, [], format_brief_time(day)
-            for row in self._list_outside(part, own):
+            for row in self._list_occasions_outside_festival(part, own):
                 arranged = self.histories[part.thread_id].arranged.get(row.order, 0)
                 if loss := _find_loss(self.histories[festival.thread_id], row, arranged):
                     obstacle = _build_obstacle(loss[0], part, festival, when)

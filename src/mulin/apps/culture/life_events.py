@@ -154,7 +154,7 @@ def _restore_leader(work: DepartureUndoContext) -> None:
             work.replaced.add(format_leader_vacancy_key(activity))
             said = _("“%(title)s”已改由%(name)s带，没有恢复。要换回来，请编辑活动。")
             work.add_warning(said % {"title": activity.title, "name": activity.leader.name})
-    work.put_back()
+    work.restore_updated_rows()
 
 
 def _compute_sign_up_sort_key(row: SignUp) -> tuple[int, bool, int, int]:

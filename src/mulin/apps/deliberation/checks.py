@@ -23,7 +23,7 @@ def _verify_rooms() -> Iterator[int | Finding]:
     series = {row.meeting_id: str(row.series.uuid) for row in SeriesStep.objects.select_related("series")}
     rows = projection.load_all_room_rows()
 
-    def wrong(meeting: Meeting, lines: list[EntryData]) -> Iterator[str]:
+    def describe_mismatches(meeting: Meeting, lines: list[EntryData]) -> Iterator[str]:
         _state, room = room_rules.compute_meeting_and_room(lines)
         yield from (f"会场和台账不一致：{what}" for what in projection.list_room_mismatches(meeting, room, rows))
         if series.get(meeting.pk, "") != room.series:
@@ -31,7 +31,7 @@ def _verify_rooms() -> Iterator[int | Finding]:
 
     for thread, lines in group_entries_by_thread(Entry.objects.filter(thread__in=list(meetings))):
         yield from report_thread_differences(
-            meetings[thread].thread.number, wrong(meetings[thread], lines), part="会场的"
+            meetings[thread].thread.number, describe_mismatches(meetings[thread], lines), part="会场的"
         )
 
 

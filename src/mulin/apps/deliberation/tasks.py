@@ -41,10 +41,10 @@ State, ResolutionState = Meeting.State, Resolution.State
 def _build_managed_rows_query(model: type[Any], *conditions: Q | Exists) -> Callable[[Viewer, datetime], QuerySet[Any]]:
     """Return a task query for the rows that meet the conditions in places where the viewer runs meetings."""
 
-    def rows(viewer: Viewer, _now: datetime) -> QuerySet[Any]:
+    def list_managed_rows(viewer: Viewer, _now: datetime) -> QuerySet[Any]:
         return gate.filter_visible(model.objects.filter(viewer.build_scope_filter(KEEP), *conditions), viewer, "list")
 
-    return rows
+    return list_managed_rows
 
 
 def _build_url_function(name: str, action: str = "") -> Callable[[str], str]:

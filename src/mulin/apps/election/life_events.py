@@ -19,7 +19,7 @@ def format_vacancy_key(row: Candidate | Seat) -> str:
 
 
 def _handle_person_departure(work: DepartureContext) -> None:
-    def ask(row: Candidate | Seat, election: Election, what: str, url: str) -> None:
+    def open_replacement_task(row: Candidate | Seat, election: Election, what: str, url: str) -> None:
         title = f"{election.group.name}换届选举 {what}"
         work.open_vacancy(
             format_vacancy_key(row), title, place_path=election.place.path, url=url, url_verb=RUN_PERMISSION
@@ -27,11 +27,13 @@ def _handle_person_departure(work: DepartureContext) -> None:
 
     standing = Candidate.objects.filter(person=work.person, withdrawn=False, office=None, election__phase__in=RUNNING)
     for row in standing.order_by("pk"):
-        ask(row, row.election, "候选人", reverse("election:candidate", args=[row.election.thread.number, row.order]))
+        open_replacement_task(
+            row, row.election, "候选人", reverse("election:candidate", args=[row.election.thread.number, row.order])
+        )
     seats = Seat.objects.filter(person=work.person, relieved=False, table__election__phase__in=AT_TABLES)
     for seat in seats.order_by("pk"):
         election = seat.table.election
-        ask(seat, election, "计票人员", reverse("election:tables", args=[election.thread.number]))
+        open_replacement_task(seat, election, "计票人员", reverse("election:tables", args=[election.thread.number]))
     entrusted = Voter.objects.filter(holder__person=work.person, election__phase__in=RUNNING).select_related("person")
     work.notify_affected(
         [voter.person for voter in entrusted.order_by("pk") if voter.person],

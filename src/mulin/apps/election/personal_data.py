@@ -50,24 +50,26 @@ def _list_box_custodies(person: Person) -> list[Custody]:
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    def row(election: Election, what: object, text: str, stays: object = RUNNING) -> PersonalDataRow:
+    def build_data_row(election: Election, what: object, text: str, stays: object = RUNNING) -> PersonalDataRow:
         why = "" if stays is RUNNING and election.phase in ENDED_PHASES else str(stays)
         return PersonalDataRow(election.starts_at, str(what), text, election.thread.number, why)
 
     for voter in Voter.objects.filter(person=person):
-        yield row(voter.election, _("选民登记"), voter.get_ground_display())
+        yield build_data_row(voter.election, _("选民登记"), voter.get_ground_display())
         if voter.holder:
-            yield row(voter.election, _("委托投票"), voter.holder.name)
+            yield build_data_row(voter.election, _("委托投票"), voter.holder.name)
     for objection in Objection.objects.filter(person=person):
         to_result = objection.order in election_file.load_election_file(objection.election).state.result_objections
-        yield row(objection.election, _("对结果的异议") if to_result else _("对名单的申诉"), objection.text.text)
+        yield build_data_row(
+            objection.election, _("对结果的异议") if to_result else _("对名单的申诉"), objection.text.text
+        )
     for seat in Seat.objects.filter(person=person):
-        yield row(seat.table.election, _("唱票、计票"), seat.get_role_display())
+        yield build_data_row(seat.table.election, _("唱票、计票"), seat.get_role_display())
     for one in _list_box_custodies(person):
-        yield row(one.box.election, _("看管票箱"), one.box.name)
+        yield build_data_row(one.box.election, _("看管票箱"), one.box.name)
     for candidate in Candidate.objects.filter(person=person):
         words = " ".join([candidate.speech, *(one.text for one in candidate.pledges.all())])
-        yield row(candidate.election, _("候选人"), words.strip(), PUBLIC)
+        yield build_data_row(candidate.election, _("候选人"), words.strip(), PUBLIC)
 
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:

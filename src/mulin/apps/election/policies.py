@@ -57,7 +57,7 @@ class ElectionRowPolicy:
     def __init__(self, column: str, *, public: bool = False) -> None:
         self.lookup, self.public = f"{column}__in", public
 
-    def shared(self, viewer: Viewer) -> Q:  # noqa: ARG002
+    def build_resident_filter(self, viewer: Viewer) -> Q:  # noqa: ARG002
         """Return the filter for the rows that a resident may read; none by default."""
         return Q(pk__in=[])
 
@@ -70,7 +70,7 @@ class ElectionRowPolicy:
             if rows.model is Election
             else Q((self.lookup, list_runnable_elections(viewer)))
         )
-        return rows.filter(seen | self.shared(viewer) if viewer.person and purpose != "run" else seen)
+        return rows.filter(seen | self.build_resident_filter(viewer) if viewer.person and purpose != "run" else seen)
 
     def may(self, viewer: Viewer, verb: str, row: Any) -> bool:
         """Return whether the viewer may read the row or, for any other action, runs its election."""
@@ -80,7 +80,7 @@ class ElectionRowPolicy:
 class VoterPolicy(ElectionRowPolicy):
     """The access policy for voters: each sees their own row, and the others once the list is posted."""
 
-    def shared(self, viewer: Viewer) -> Q:
+    def build_resident_filter(self, viewer: Viewer) -> Q:
         """Return the filter for the viewer's own row and the posted lists that include the viewer."""
         hers = Voter.objects.filter(person__uuid=viewer.person, election__listed_on__isnull=False)
         return Q(person__uuid=viewer.person) | Q(election__in=hers.values("election"))
@@ -89,7 +89,7 @@ class VoterPolicy(ElectionRowPolicy):
 class ObjectionPolicy(ElectionRowPolicy):
     """The access policy for election objections, which objectors may read if they are their own."""
 
-    def shared(self, viewer: Viewer) -> Q:
+    def build_resident_filter(self, viewer: Viewer) -> Q:
         """Return the filter for the viewer's own objections."""
         return Q(person__uuid=viewer.person)
 

@@ -47,7 +47,7 @@ def _build_rule_fields(rules: ElectionRules) -> dict[str, forms.Field]:
 def _is_laxer_than_binding(above: ElectionRules, name: str, value: Any) -> bool:
     """Return whether a value is laxer than one that the law or the sub-district has made binding."""
     held = getattr(above, name)
-    if above.source(name) in {LOCAL, UNVERIFIED} or value == held:
+    if above.get_legal_source(name) in {LOCAL, UNVERIFIED} or value == held:
         return False
     # More proxies are laxer; for the other figures, fewer is. Any change of a binding choice counts as laxer.
     return name not in RANGES or bool(value > held if name == "proxies" else value < held)

@@ -76,7 +76,7 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         self.update_meeting()
         anew = case.phase != before or entry.verb in ("party_added", "mediator_changed")
         if before in ("asking", "talking"):
-            self._drop_overtaken(PHASE_NOTIFICATIONS[before], everybody=anew)
+            self._cancel_outdated_notifications(PHASE_NOTIFICATIONS[before], everybody=anew)
         if case.phase in PHASE_NOTIFICATIONS and anew:
             self._notify_parties()
 
@@ -120,7 +120,7 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         if declined and meeting.state != Meeting.State.OPEN:
             meetings.cancel_meeting(reason="不公开调解", **how)
 
-    def _drop_overtaken(self, text: str, *, everybody: bool) -> None:
+    def _cancel_outdated_notifications(self, text: str, *, everybody: bool) -> None:
         """Cancel pending consent requests that a party has answered, and promises of a session already held."""
         rows = Notification.objects.filter(about=self.case.thread.number, text=text)
         if not everybody:
@@ -145,15 +145,15 @@ def _case_transaction(
 ) -> Iterator[_CaseTransaction]:
     """Lock a mediation case and load its state, for one of its workers or for the party numbered `party`."""
 
-    def lock(writer: RegisterWriter) -> _CaseTransaction:
+    def lock_case(writer: RegisterWriter) -> _CaseTransaction:
         case = lock_row_or_404(Case, "thread", "place", thread__number=number)
         return _CaseTransaction(writer, rules.compute_mediation_state(writer.list_thread_entries(case.thread)), case)
 
-    def authorize(held: _CaseTransaction) -> None:
+    def require_case_permission(held: _CaseTransaction) -> None:
         if not (by.person and held.case.parties.filter(order=party, person__uuid=by.person).exists()):
             gate.require_permission(by, "work", held.case)
 
-    with action_transaction(lock, authorize, by=by, now=now, key=key) as held:
+    with action_transaction(lock_case, require_case_permission, by=by, now=now, key=key) as held:
         yield held
 
 

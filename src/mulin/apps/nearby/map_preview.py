@@ -57,11 +57,11 @@ def build_map_preview(row: MapFile) -> MapPreview:
     middle = (west + east) // 2, (south + north) // 2
     scale = np.array(metres_per_degree(np.array(middle[1] / 1e7))) / 1e7
 
-    def project(points: object) -> list[tuple[float, float]]:
+    def project_to_drawing(points: object) -> list[tuple[float, float]]:
         return [(x, y) for x, y in ((np.array(points).reshape(-1, 2) - middle) * scale).tolist()]
 
-    frame = Frame(0, 0, max(*project([(east, north)])[0], 100) * 1.05)
-    metres = project(np.stack([raw.lon7, raw.lat7], axis=1))
+    frame = Frame(0, 0, max(*project_to_drawing([(east, north)])[0], 100) * 1.05)
+    metres = project_to_drawing(np.stack([raw.lon7, raw.lat7], axis=1))
     lines: dict[bool, list[str]] = {True: [], False: []}
     streets = []
     for way, flags in enumerate(raw.flags.tolist()):
@@ -71,10 +71,10 @@ def build_map_preview(row: MapFile) -> MapPreview:
             lines[bool(flags & reach.Way.WATER)].append("M" + "L".join(f"{x} {y}" for x, y in spots))
         if name := raw.names[int(raw.name[way])]:
             streets.append((name, course))
-    towns = [(name, project([(lon, lat)])[0]) for name, lon, lat in json.loads(row.settlements)]
+    towns = [(name, project_to_drawing([(lon, lat)])[0]) for name, lon, lat in json.loads(row.settlements)]
     labels = [(name, frame.to_drawing_units(at)) for name, at in towns if frame.contains_point(at, 0.9)]
     labels += [(one.text, (one.x, one.y)) for one in place_street_labels(frame, streets)]
-    placed = project(list_known_points())
+    placed = project_to_drawing(list_known_points())
     dots = sorted({frame.to_drawing_units(at) for at in placed if frame.contains_point(at)})
     parts = [
         format_html(map_svg.STROKE, "#7fb2c9", 3, "none", "round", "".join(lines[True])),

@@ -226,7 +226,7 @@ def draw_building_surroundings(
     home = project_to_metres(ground, int(ground.doors.lon7[building]), int(ground.doors.lat7[building]))
     there = ground.places.take(np.array([at for _number, at in places], np.int64))
     spots: list[Metres] = ground.net.project(there.lon7, there.lat7).tolist()
-    shown = Frame.at_door(home, spots)
+    shown = Frame.around_door(home, spots)
     numbered = zip((number for number, _at in places), spots, strict=True)
     own = shown.to_drawing_units(home)
     return render_svg(

@@ -40,7 +40,7 @@ def submit_mandatory_report(request: Request) -> HttpResponse:
     build_form = partial(MandatoryReportForm, initial={"place": next((grant.path for grant in viewer.grants), "")})
     context = {"provisions": PROVISIONS, "rows": list_visible_reports(viewer).filter(noted_by=viewer.ref)[:ROWS]}
 
-    def note(form: MandatoryReportForm) -> str:
+    def save_report(form: MandatoryReportForm) -> str:
         return reverse(
             "reporting:report",
             args=[actions.create_mandatory_report(by=viewer, now=timezone.now(), **form.cleaned_data).uuid],
@@ -50,7 +50,7 @@ def submit_mandatory_report(request: Request) -> HttpResponse:
         home = reverse("reporting:desk" if viewer.can_somewhere(CARE_WORK_PERMISSION) else "desk")
         action = Action(
             _("登记强制报告"),
-            note,
+            save_report,
             build_form,
             note=_("记录不公开，只有您和社区、街道的工作人员可以查看。登记不等于报告，请先打电话。"),
             button=_("保存"),
@@ -60,7 +60,7 @@ def submit_mandatory_report(request: Request) -> HttpResponse:
         return serve_action(request, subject, action)
     form = build_form(request.POST if request.method == "POST" else None)
     if form.is_valid():
-        return redirect(note(form))
+        return redirect(save_report(form))
     return render(request, "reporting/new.html", {**context, "form": form}, status=get_form_status_code(request))
 
 

@@ -26,7 +26,7 @@ class BriefTextForm(TokenForm):
     )
     version = forms.IntegerField(widget=forms.HiddenInput(), required=False)
 
-    def asking(self) -> BriefText:
+    def build_brief_text(self) -> BriefText:
         """Return the brief's text from the cleaned data."""
         data = self.cleaned_data
         return BriefText(data["title"], data["asked"], data["ask"])

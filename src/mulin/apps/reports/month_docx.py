@@ -191,14 +191,17 @@ def render_month_report_docx(report: MonthReport, *, where: str, site: str) -> b
     _set_up_page_and_styles(document)
     month = report.month
 
-    def figure(line: ReportLine, n: int | None, when: Month) -> DocxCell:
+    def build_figure_cell(line: ReportLine, n: int | None, when: Month) -> DocxCell:
         return DocxCell("—") if n is None else DocxCell(str(n), site + line.build_rows_url(when))
 
-    def figures(line: ReportLine) -> list[DocxCell]:
-        return [figure(line, *one) for one in zip((line.n, *line.compared), (month, *month.compared), strict=True)]
+    def build_comparison_cells(line: ReportLine) -> list[DocxCell]:
+        return [
+            build_figure_cell(line, *one)
+            for one in zip((line.n, *line.compared), (month, *month.compared), strict=True)
+        ]
 
-    def stacked(line: ReportLine) -> DocxCell:
-        now, *earlier = figures(line)
+    def build_stacked_cell(line: ReportLine) -> DocxCell:
+        now, *earlier = build_comparison_cells(line)
         return DocxCell(now.text, now.link, "/".join(one.text for one in earlier))
 
     whose = {"where": where, "month": dateformat.format(month.first, _("Y年n月"))}
@@ -217,7 +220,7 @@ def render_month_report_docx(report: MonthReport, *, where: str, site: str) -> b
             for words in section.note.text.splitlines():
                 _add_body_paragraph(document, words)
         if section.lines:
-            lines = [(DocxCell(line.named), *figures(line)) for line in section.lines]
+            lines = [(DocxCell(line.named), *build_comparison_cells(line)) for line in section.lines]
             _add_table(document, [_("指标"), *summary.get_comparison_headings()], lines, (7, 2, 2, 2))
         _add_section_details(document, report, section.code, site)
     if report.across:
@@ -225,7 +228,7 @@ def render_month_report_docx(report: MonthReport, *, where: str, site: str) -> b
         document.add_paragraph(
             _("每个数下面的小字：上月 / 去年同月"), style=SMALL
         ).paragraph_format.keep_with_next = True
-        across = [(DocxCell(name), *map(stacked, lines)) for name, lines in report.across]
+        across = [(DocxCell(name), *map(build_stacked_cell, lines)) for name, lines in report.across]
         _add_table(document, [_("社区"), *report.heads], across, (3, *[1.5] * len(report.heads)))
     out = io.BytesIO()
     document.save(out)
@@ -254,7 +257,7 @@ def _add_rates_table(document: Document, report: MonthReport, site: str) -> None
     month = report.month
     asked = {"month": str(month.number)} | ({"place": month.place} if month.place else {})
 
-    def part(which: RateKind, name: str, n: int) -> DocxCell:
+    def build_linked_count_cell(which: RateKind, name: str, n: int) -> DocxCell:
         return DocxCell(
             str(n), f"{site}{reverse('voice:rate_rows')}?{urlencode({'rate': which, 'part': name} | asked)}"
         )
@@ -263,9 +266,9 @@ def _add_rates_table(document: Document, report: MonthReport, site: str) -> None
         (
             DocxCell(name),
             *map(DocxCell, shown),
-            part(which, "good", rate.good),
-            part(which, "all", rate.n),
-            part(which, "silent", rate.silent),
+            build_linked_count_cell(which, "good", rate.good),
+            build_linked_count_cell(which, "all", rate.n),
+            build_linked_count_cell(which, "silent", rate.silent),
         )
         for which, (name, shown), rate in zip(
             RateKind, summary.build_rate_comparison_rows(report), report.three, strict=True

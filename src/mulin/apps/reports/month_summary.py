@@ -110,30 +110,36 @@ def build_summary_sentences(report: MonthReport, where: str) -> list[str]:
     if month.start <= report.made_at < month.end:
         when = _("%(month)s（到%(day)s为止）") % {"month": when, "day": format_short_date(today, today)}
 
-    def of(what: str) -> dict[str, object]:
+    def build_placeholders(what: str) -> dict[str, object]:
         return _build_figure_placeholders(report.get_total_line(what))
 
-    def n(*names: str) -> dict[str, int]:
+    def get_totals(*names: str) -> dict[str, int]:
         return {what: report.get_total_line(what).n for what in names}
 
     late = _("截至月底逾期%(n)s件%(then)s。") if report.over else _("截至今天逾期%(n)s件%(then)s。")
-    heard = _("%(when)s，%(where)s收到诉求%(n)s条%(then)s。") % (of("heard") | {"when": when, "where": where})
+    heard = _("%(when)s，%(where)s收到诉求%(n)s条%(then)s。") % (
+        build_placeholders("heard") | {"when": when, "where": where}
+    )
     unrecorded = report.over and not any(line.n for _section, line in report.iter_lines())
     met = report.get_total_line("meetings").n or get_feature_switches().is_on_within("meetings", month.place)
     return [
         heard + (_("这个月没有任何记录，0 只表示没有登记。") if unrecorded else ""),
         _describe_top_category(report),
-        _("受理事项%(n)s件%(then)s。") % of("opened"),
-        _("单位承诺%(promised)s项；办结%(n)s项%(then)s。") % (of("delivered") | n("promised")),
+        _("受理事项%(n)s件%(then)s。") % build_placeholders("opened"),
+        _("单位承诺%(promised)s项；办结%(n)s项%(then)s。") % (build_placeholders("delivered") | get_totals("promised")),
         _describe_timely_answers(report.three.answered),
-        _("居民确认解决%(solved)s件，评为未解决%(not_solved)s件。") % n("solved", "not_solved")
-        + (_("另有%(unjudged)s件未评价，不计入解决。") % n("unjudged") if report.get_total_line("unjudged").n else ""),
-        _("召开会议%(meetings)s次，%(decided)s个议题已有结果。") % n("meetings", "decided")
+        _("居民确认解决%(solved)s件，评为未解决%(not_solved)s件。") % get_totals("solved", "not_solved")
+        + (
+            _("另有%(unjudged)s件未评价，不计入解决。") % get_totals("unjudged")
+            if report.get_total_line("unjudged").n
+            else ""
+        ),
+        _("召开会议%(meetings)s次，%(decided)s个议题已有结果。") % get_totals("meetings", "decided")
         if met
         else _("会议功能没有启用，开了几次会这里不知道。"),
-        late % of("late"),
+        late % build_placeholders("late"),
         _describe_overdue_units(report),
-        _("街道催办%(urged)s次，督办%(watched)s件。") % n("urged", "watched"),
+        _("街道催办%(urged)s次，督办%(watched)s件。") % get_totals("urged", "watched"),
     ]
 
 

@@ -112,7 +112,7 @@ class OverviewPanels:
             ),
         ]
 
-    def build_headline(self) -> list[LinkedFigure]:
+    def build_headline_figures(self) -> list[LinkedFigure]:
         """Return the five headline figures at the top of the overview."""
         found = self.found
         month = _("本月 %(n)s") % {"n": found.list_monthly_counts("opened")[-1]} if found.period != self.month else ""
@@ -126,7 +126,7 @@ class OverviewPanels:
             solved._replace(note=_("居民确认 %(good)s/%(n)s") % vars(found.get_solved_rate())),
         ]
 
-    def build_trend(self) -> dict[str, Any]:
+    def build_trend_chart(self) -> dict[str, Any]:
         """Return the twelve-month trend chart with its data as table headings and rows."""
         months, series = self.found.year.months, [self.found.list_monthly_counts(name) for name in TREND]
         labels = [dateformat.format(month.first, pgettext("month of a chart", "n月")) for month in months]
@@ -151,7 +151,7 @@ class OverviewPanels:
         sparkline = render_sparkline(name, opened, says=", ".join(map(str, opened)))
         return GroupRow(name, href, sparkline, numbers)
 
-    def build_late_units(self) -> list[LinkedFigure]:
+    def build_overdue_unit_rows(self) -> list[LinkedFigure]:
         """Return the units with the most overdue matters; the rest share the last line."""
         units = self.found.late_units
         named = units if len(units) <= NAMED_UNITS + 1 else units[:NAMED_UNITS]
@@ -170,7 +170,7 @@ class OverviewPanels:
             for (name, some), n in zip(parts, counts, strict=True)
         ]
 
-    def build_pending(self) -> list[LinkedFigure]:
+    def build_pending_counts(self) -> list[LinkedFigure]:
         """Return the counts of voices and matters that await a decision."""
         pile = reverse("voice:pile") + (f"?{urlencode({'place': self.place})}" if self.place else "")
         meets = self.found.counts["meeting", TOTAL] or get_feature_switches().is_on_within("meetings", self.place)
@@ -180,7 +180,7 @@ class OverviewPanels:
             *map(self._build_state_figure, states),
         ]
 
-    def build_channels(self) -> list[LinkedFigure]:
+    def build_channel_counts(self) -> list[LinkedFigure]:
         """Return this month's voice counts by channel."""
         rows = reverse("reports:month_rows", args=[self.month.months[0].text, "heard"])
         names, counted = STAFF_CHANNELS, self.found.count_channels()

@@ -86,7 +86,7 @@ def _format_voice_count(n: int) -> str:
 def _build_brief_sections(brief: Brief, found: BriefEvidence) -> Iterator[typeset.Section]:
     homes = {path: name for path, name, _n in found.places}
 
-    def where(path: str) -> str:
+    def get_community_name(path: str) -> str:
         return next((name for home, name in homes.items() if path.startswith(home)), "")
 
     yield typeset.Section(
@@ -113,7 +113,7 @@ def _build_brief_sections(brief: Brief, found: BriefEvidence) -> Iterator[typese
         ]
         yield typeset.Section(_("他们自己说的"), "quotes", rows, note=_("本人同意公开的话。"))
     rows = [
-        [row.thread.number, row.title, where(row.place_path), _format_voice_count(row.voice_count)]
+        [row.thread.number, row.title, get_community_name(row.place_path), _format_voice_count(row.voice_count)]
         for row in found.matters
     ]
     if rows:

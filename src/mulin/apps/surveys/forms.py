@@ -141,7 +141,7 @@ class QuestionForm(forms.Form):
         ]
         self.fields["when"].choices = [("", _("所有人都回答")), *asked]  # type: ignore[attr-defined]
 
-    def question(self) -> Question:
+    def build_question(self) -> Question:
         """Return the cleaned data as a question; its key is assigned when it is added."""
         data = self.cleaned_data
         options = tuple(line.strip() for line in data["options"].splitlines() if line.strip())

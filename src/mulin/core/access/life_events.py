@@ -57,7 +57,7 @@ def _end_cards_and_logins(work: DepartureContext) -> None:
 
 
 def _restore_cards_and_logins(work: DepartureUndoContext) -> None:
-    work.put_back()
+    work.restore_updated_rows()
     for login in Login.objects.filter(pk__in=work.notes).order_by("pk"):
         enable_login(login, by=SYSTEM, now=work.now)
 

@@ -115,7 +115,7 @@ def find_task_assignees(tasks: Sequence[Task], viewer: Viewer, today: date) -> d
     find_head = cache(partial(_find_default_assignee, posts=posts, viewer=viewer))
     find_worker, grids = cache(partial(_find_grid_worker, posts=posts)), GridMap()
 
-    def hand(task: Task) -> Assignee:
+    def choose_assignee(task: Task) -> Assignee:
         if task.kind.whose == "viewer":
             return Assignee(viewer.name, taken=True, mine=True)
         login = _normalize_login_ref(task.by) if task.kind.whose == "named" else took.get(compute_task_hash(task), "")
@@ -134,4 +134,4 @@ def find_task_assignees(tasks: Sequence[Task], viewer: Viewer, today: date) -> d
             return Assignee(names[last], worked=last == _normalize_login_ref(viewer.ref))
         return Assignee(names.get(find_head(task.kind.verb, task.place), ""), head=True)
 
-    return {compute_task_hash(task): hand(task) for task in tasks}
+    return {compute_task_hash(task): choose_assignee(task) for task in tasks}

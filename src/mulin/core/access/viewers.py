@@ -79,12 +79,12 @@ class ViewerMiddleware:
 
     def __call__(self, request: HttpRequest) -> HttpResponse:
 
-        def find() -> Viewer:
+        def load_viewer() -> Viewer:
             viewer = _build_request_viewer(request)
             request.found_viewer = viewer  # type: ignore[attr-defined]  # for the log, which must cause no query
             return viewer
 
-        request.viewer = SimpleLazyObject(find)  # type: ignore[attr-defined]
+        request.viewer = SimpleLazyObject(load_viewer)  # type: ignore[attr-defined]
         response = self.get_response(request)
         if response.status_code != HTTPStatus.SERVICE_UNAVAILABLE:  # it would wait for the database a second time
             sessions.set_last_seen_cookie(request, response)

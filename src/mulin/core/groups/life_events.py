@@ -110,7 +110,7 @@ def _restore_offices_and_memberships(work: DepartureUndoContext) -> None:
             work.add_warning(
                 said % {"group": office.group.title, "title": _(office.title), "name": successor.holder_name}
             )
-    work.put_back()
+    work.restore_updated_rows()
 
 
 def _preview_ending_offices(person: Person, now: datetime) -> Iterator[str]:

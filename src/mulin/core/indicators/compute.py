@@ -186,11 +186,11 @@ def _run_indicator_job(work: JobRun) -> None:
     """Run the nightly indicator job without locks; each step renews the lease and lets the worker stop."""
     size = len(indicator_definitions.list_indicators_in_force(to_local_date(work.now())))
 
-    def between(done: int) -> None:
+    def save_progress(done: int) -> None:
         with work.step(done=done, size=size):
             pass
 
-    store_monthly_indicators(now=work.now(), between=between)
+    store_monthly_indicators(now=work.now(), between=save_progress)
 
 
 def _verify_stored_digests() -> Iterator[int | Finding]:

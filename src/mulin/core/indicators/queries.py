@@ -186,18 +186,22 @@ class IndicatorHistory:
         """Return the places to hide: those under ten people, and enough others to defeat subtraction."""
         top, living = self.top.path, self._find_nearest_population(count.month)
 
-        def size(good: int, n: int) -> int:
+        def compute_smallest_group(good: int, n: int) -> int:
             # Of a survey neither those who said yes nor the others may be few.
             return min(part for part in (good, n - good) if part) if n and one.shape is Aggregation.ASKED else n
 
-        def listed(places: Iterable[str], beside: Iterable[str] = ()) -> dict[str, int]:
+        def compute_group_sizes(places: Iterable[str], beside: Iterable[str] = ()) -> dict[str, int]:
             """Return the smallest group of each place, and under "" that of the remainder of the total."""
             cells = {place: count[place] for place in places}
             named = [*cells.values(), *(count[place] for place in beside)]
-            rest = size(count[top].good - sum(it.good for it in named), count[top].n - sum(it.n for it in named))
-            return {place: size(it.good, it.n) for place, it in cells.items()} | {"": rest}
+            rest = compute_smallest_group(
+                count[top].good - sum(it.good for it in named), count[top].n - sum(it.n for it in named)
+            )
+            return {place: compute_smallest_group(it.good, it.n) for place, it in cells.items()} | {"": rest}
 
-        found = {place for place, it in count.cells.items() if 0 < size(it.good, it.n) < MIN_SAMPLE_SIZE}
+        found = {
+            place for place, it in count.cells.items() if 0 < compute_smallest_group(it.good, it.n) < MIN_SAMPLE_SIZE
+        }
         found |= {
             place for place in (top, *self._estates) if living and living[place].n < MIN_SAMPLE_SIZE and count[place].n
         }
@@ -207,16 +211,16 @@ class IndicatorHistory:
             villages = [place for place, kinds in self._estates.items() if VILLAGE in kinds]
             found |= _find_complementary_suppressions({place: count[place].n for place in villages}, found)
             found |= _find_complementary_suppressions(
-                listed((it for it in self._estates if it not in villages), villages), found
+                compute_group_sizes((it for it in self._estates if it not in villages), villages), found
             )
-        found |= _find_complementary_suppressions(listed(self._estates), found - {""})
+        found |= _find_complementary_suppressions(compute_group_sizes(self._estates), found - {""})
         for estate in Estate.values:
             inside = [place for place, kinds in self._estates.items() if kinds == {estate} and place not in found]
             touching = [place for place, kinds in self._estates.items() if estate in kinds]
             rests = [abs(count[estate].n - sum(count[place].n for place in some)) for some in (inside, touching)]
             found |= {estate} if any(0 < rest < MIN_SAMPLE_SIZE for rest in rests) else set()
         for places in (ESTATES, [NEWCOMERS], [LANDLESS]):
-            found |= _find_complementary_suppressions(listed(places), found - {""})
+            found |= _find_complementary_suppressions(compute_group_sizes(places), found - {""})
         return found - {""}
 
     def list_monthly_counts(self, one: IndicatorDefinition, place: str) -> list[tuple[IndicatorCount, bool]]:

@@ -115,7 +115,7 @@ class JobRun:
             time.sleep(YIELD_SECONDS)
 
     @contextmanager
-    def held(self) -> Iterator[None]:
+    def keep_lease_alive(self) -> Iterator[None]:
         """Renew the job's lease from a thread during one long computation that cannot be split into steps.
 
         When this process is killed the lease runs out within its own length, and another worker begins anew: what

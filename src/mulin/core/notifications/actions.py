@@ -153,7 +153,7 @@ def build_notification(
         place_path=draft.place_path,
         text=text,
         kind=details.kind,
-        short=details.short.stored() if details.short else {},
+        short=details.short.serialize_fields() if details.short else {},
         link=details.link,
         stale_at=details.until,
     )

@@ -63,12 +63,12 @@ def warn_of_broken_arrangements(request: Request, rows: Iterable[Model]) -> None
 def add_dependency_check(request: Request, action: Action, *rows: Model) -> Action:
     """Wrap an action so that its page lists the arrangements depending on its rows, rechecked afterwards."""
 
-    def run(form: Any) -> object:
+    def run_and_recheck(form: Any) -> object:
         result = action.run(form)
         warn_of_broken_arrangements(request, rows)
         return result
 
-    return replace(action, run=run, dependents=cache(lambda: build_dependent_rows(request.viewer, rows)))
+    return replace(action, run=run_and_recheck, dependents=cache(lambda: build_dependent_rows(request.viewer, rows)))
 
 
 @declare_page_access(signed_in=True, post=True)

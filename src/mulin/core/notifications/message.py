@@ -53,7 +53,7 @@ def _format_to_minute(at: datetime) -> str:
 
 def build_text_message(to: str, text: str, key: str, now: datetime, short: ShortMessage | None = None) -> Message:
     """Build a message from free text, such as an alarm, without using the database, which may be what failed."""
-    fields = (short or ShortMessage(text, TemplateKind.ALARM)).stored()
+    fields = (short or ShortMessage(text, TemplateKind.ALARM)).serialize_fields()
     variables = {name: fields.get(name, "") for name in VARIABLES} | {"count": "1", "time": _format_to_minute(now)}
     return Message(to, text, key, variables, form=fields["form"])
 

@@ -40,7 +40,7 @@ class ShortMessage:
     place: str = ""
     note: str = ""
 
-    def stored(self) -> dict[str, str]:
+    def serialize_fields(self) -> dict[str, str]:
         """Return the fields that are set, as text for storage."""
         fields = {name: str(getattr(self, name)) for name in ("news", "form", "title", "event", "place", "note")}
         fields["when"] = _format_when(self.when, self.ends)

@@ -25,7 +25,7 @@ def add_consent(request: Request, uuid: UUID) -> HttpResponse:
     person, now = get_person_or_404(request.viewer, uuid, "people.edit"), timezone.now()
     rows = person.delegations_given.select_related("delegate").order_by("pk")
 
-    def run(form: ConsentForm) -> None:
+    def record_consent_from_form(form: ConsentForm) -> None:
         data = form.cleaned_data
         given_by = Person.objects.get(uuid=data["given_by"]) if data["given_by"] else None
         actions.record_consent(person=person, by=request.viewer, now=now, **{**data, "given_by": given_by})
@@ -34,7 +34,7 @@ def add_consent(request: Request, uuid: UUID) -> HttpResponse:
     if queries.needs_guardian_consent(person, now=now):
         note = _("可能未满十四周岁：须由监护人同意。请先把监护人登记为委托代办人。")
     form = partial(ConsentForm, delegates=[(str(row.delegate.uuid), row.delegate.name) for row in rows])
-    action = Action(_("登记授权同意"), run, form, note=note, success=_("已登记授权同意。"))
+    action = Action(_("登记授权同意"), record_consent_from_form, form, note=note, success=_("已登记授权同意。"))
     return serve_action(request, build_person_page_subject(person), action)
 
 
@@ -43,13 +43,13 @@ def revoke_consent(request: Request, uuid: UUID) -> HttpResponse:
     """Show and process the form that withdraws a consent, for one subject or a whole purpose."""
     person = get_person_or_404(request.viewer, uuid, "people.edit")
 
-    def run(form: ConsentWithdrawalForm) -> None:
+    def withdraw_consent_from_form(form: ConsentWithdrawalForm) -> None:
         purpose, subject = form.cleaned_data["purpose"], form.cleaned_data["subject"] or None
         actions.withdraw_consent(person=person, purpose=purpose, subject=subject, by=request.viewer, now=timezone.now())
 
     action = Action(
         _("撤回授权"),
-        run,
+        withdraw_consent_from_form,
         partial(ConsentWithdrawalForm, initial={name: request.GET.get(name, "") for name in ("purpose", "subject")}),
         note=_("依据这项授权的公开、联系或登记立即停止。本人以后可以重新同意。"),
         success=_("已撤回，从现在起不再使用。"),
@@ -63,7 +63,7 @@ def add_delegation(request: Request, uuid: UUID) -> HttpResponse:
     viewer, now = request.viewer, timezone.now()
     person = get_person_or_404(viewer, uuid, "people.edit")
 
-    def run(form: DelegationForm) -> None:
+    def create_delegation_from_form(form: DelegationForm) -> None:
         data = form.cleaned_data
         typed = f"{data['delegate']} {data['delegate_door']}".strip()
         named = queries.find_people_by_typed_name(typed, viewer)[1]
@@ -78,7 +78,7 @@ def add_delegation(request: Request, uuid: UUID) -> HttpResponse:
 
     action = Action(
         _("登记委托代办"),
-        run,
+        create_delegation_from_form,
         partial(DelegationForm, initial={"starts_on": to_local_date(now)}),
         note=_("受托人须已有居民档案，只能代办勾选的事。委托随时可以终止。"),
         success=_("已登记委托代办。"),

@@ -104,7 +104,7 @@ def undo_departures(rows: QuerySet[Departure], *, by: Viewer, now: datetime, mis
             work = DepartureUndoContext(
                 departure.noted_at, done[name][NOTES], done[name][STEPS], by, now, said, mistake
             )
-            (part.undo or DepartureUndoContext.put_back)(work)
+            (part.undo or DepartureUndoContext.restore_updated_rows)(work)
             for about, undone, subject in done[name][NEWS]:
                 for messenger in life_events.list_messengers():
                     # Only people who had already received the first notice are told that it no longer holds.

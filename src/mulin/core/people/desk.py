@@ -72,7 +72,7 @@ def add_resident(request: Request) -> HttpResponse:
         else {"community": mine.first()}
     )
 
-    def run(form: NewPersonForm) -> HttpResponse:
+    def add_resident_from_form(form: NewPersonForm) -> HttpResponse:
         data, place = form.cleaned_data, _resolve_typed_address(form, viewer)
         if place is None:
             return _render_invalid_form(request, subject, action, form)
@@ -106,7 +106,7 @@ def add_resident(request: Request) -> HttpResponse:
 
     action = Action(
         _("新增居民"),
-        run,
+        add_resident_from_form,
         partial(NewPersonForm, communities=mine, initial=initial),
         note=_("只登记办事需要的信息。电话和出生年份可以不填。"),
         success="",
@@ -126,7 +126,7 @@ def edit_resident(request: Request, uuid: UUID) -> HttpResponse:
         **home,
     }
 
-    def run(form: EditPersonForm) -> HttpResponse | None:
+    def update_resident_from_form(form: EditPersonForm) -> HttpResponse | None:
         data = form.cleaned_data
         stays = data["door"].strip() == home["door"] and data["community"].path == get_community_path(person.place_path)
         place = person.place if stays else _resolve_typed_address(form, viewer)
@@ -149,7 +149,7 @@ def edit_resident(request: Request, uuid: UUID) -> HttpResponse:
     note = _("档案不公开。改了门牌，本人就归到新门牌的那一户。")
     if person.birth_date:
         note += _("改了出生年份，登记的出生日期会清除，请再到“编辑基本信息”里填。")
-    action = Action(_("编辑档案"), run, form, note=note, button=_("保存"), success="")
+    action = Action(_("编辑档案"), update_resident_from_form, form, note=note, button=_("保存"), success="")
     return serve_action(request, subject, action)
 
 
@@ -167,7 +167,7 @@ def register_resident_departure(request: Request, uuid: UUID) -> HttpResponse:
     viewer, now = request.viewer, timezone.now()
     person = get_person_or_404(viewer, uuid, "people.edit")
 
-    def run(form: DepartureForm) -> HttpResponse | None:
+    def record_departure_from_form(form: DepartureForm) -> HttpResponse | None:
         to, day, based_on = (form.cleaned_data[name] for name in ("to", "on", "based_on"))
         died = form.cleaned_data["died"]
         require(not (died and to), _("去世的不用选迁往社区，请核对。"))
@@ -189,7 +189,9 @@ def register_resident_departure(request: Request, uuid: UUID) -> HttpResponse:
         "登记错了，可以在“更多操作”里撤销。"
     )
     form = partial(DepartureForm, initial=initial)
-    action = Action(_("迁出或去世登记"), run, form, note=note, success="", intro="people/leaving.html")
+    action = Action(
+        _("迁出或去世登记"), record_departure_from_form, form, note=note, success="", intro="people/leaving.html"
+    )
     return serve_action(
         request, build_person_page_subject(person, consequences=list_departure_consequences(person, now)), action
     )
@@ -218,7 +220,7 @@ def register_resident_return(request: Request, uuid: UUID) -> HttpResponse:
         )
         return serve_action(request, subject, undo, "mistake")
 
-    def run(form: ResidentReturnForm) -> HttpResponse | None:
+    def record_return_from_form(form: ResidentReturnForm) -> HttpResponse | None:
         to, based_on = form.cleaned_data["community"], form.cleaned_data["based_on"]
         if not viewer.can("people.edit", to.path):
             return _redirect_after_transfer(
@@ -232,5 +234,7 @@ def register_resident_return(request: Request, uuid: UUID) -> HttpResponse:
 
     initial = {**_build_address_initial(person.place), "based_on": actions.compute_person_version(person)}
     note = _("原来的邻里卡、爱心储蓄卡和往来记录继续有效。")
-    action = Action(_("迁回登记"), run, partial(ResidentReturnForm, initial=initial), note=note, success="")
+    action = Action(
+        _("迁回登记"), record_return_from_form, partial(ResidentReturnForm, initial=initial), note=note, success=""
+    )
     return serve_action(request, subject, action)

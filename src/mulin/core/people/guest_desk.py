@@ -71,11 +71,13 @@ def edit_guest(request: Request, uuid: UUID) -> HttpResponse:
     if not guest.guest:
         raise Http404
 
-    def run(form: GuestForm) -> None:
+    def update_guest_from_form(form: GuestForm) -> None:
         data = form.cleaned_data
         said = {"name": data["name"], "phone": "" if data["no_phone"] else data["phone"] or None}
         actions.update_person(person=guest, based_on=data["based_on"], by=request.viewer, now=timezone.now(), **said)
 
     form = partial(GuestForm, initial={"name": guest.name, "based_on": actions.compute_person_version(guest)})
-    action = Action(_("编辑档案"), run, form, note=_("来宾只留姓名和电话，不公开。"), button=_("保存"))
+    action = Action(
+        _("编辑档案"), update_guest_from_form, form, note=_("来宾只留姓名和电话，不公开。"), button=_("保存")
+    )
     return serve_action(request, build_person_page_subject(guest), action)

@@ -180,7 +180,7 @@ class DepartureUndoContext:
                     left_out = set(rows.filter(pk__in=keys).values_list("pk", flat=True))
                     keys[:] = [key for key in keys if key not in left_out]
 
-    def put_back(self) -> None:
+    def restore_updated_rows(self) -> None:
         """Restore the rows that the departure handler updated; the default for an app without an `undo`."""
         merging.undo_recorded_steps(self.steps)
 

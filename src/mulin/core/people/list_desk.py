@@ -128,7 +128,7 @@ def list_residents(request: Request) -> HttpResponse:
     with_marks = bool(asked.selection.conditions or request.GET.get("q"))
     is_lookup = may_edit and bool(request.GET.get("q"))
 
-    def prepare(people: list[Person]) -> list[ResidentRow]:
+    def build_resident_rows(people: list[Person]) -> list[ResidentRow]:
         names = {place.path: place.title for place in list_communities()}
         visits = profile.find_last_visits(people, viewer, now)
         badges = list_badges(people, viewer, now, day) if with_marks else {}
@@ -149,7 +149,7 @@ def list_residents(request: Request) -> HttpResponse:
         rows=asked.rows.select_related("place").order_by(*(() if by_door else ("name_key",)), "place_path", "pk"),
         views=list_resident_tabs(viewer),
         filters=asked.filters,
-        prepare=prepare,
+        prepare=build_resident_rows,
         columns=[
             Column(_("姓名"), _build_name_cell),
             Column(_("性别"), lambda row: row.person.get_sex_display()),
@@ -178,5 +178,5 @@ def list_residents(request: Request) -> HttpResponse:
         empty=_("还没有居民档案。可以导入名单，也可以逐个新增。"),
         per_page=ROWS,
     )
-    context = {"refusal": asked.refusal, "uncounted": asked.count_uncounted()}
+    context = {"refusal": asked.refusal, "uncounted": asked.count_with_missing_data()}
     return serve_list(request, listing, "people/list.html", context)

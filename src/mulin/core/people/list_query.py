@@ -82,7 +82,7 @@ class ResidentQuery:
         found: Any = FilterForm(self.request.GET, self.filters).filter_rows(self.rows)
         return found  # type: ignore[no-any-return]
 
-    def count_uncounted(self) -> int:
+    def count_with_missing_data(self) -> int:
         """Count the people who fail no condition but lack the data for at least one."""
         result: SelectionResult | None = self.result
         if result is None or not FilterForm(self.request.GET, self.filters).is_valid():
@@ -120,7 +120,7 @@ class ResidentQuery:
         )
         return self._build_filter(key, offered)
 
-    def _build_also_filter(self) -> ChoiceFilter:
+    def _build_all_marks_filter(self) -> ChoiceFilter:
         """Build the "and also" (并且) filter, whose marks must all hold; within other filters any tick suffices."""
         ticked = set(self.request.GET.getlist(MARK)) - {""}
         marks = [
@@ -162,7 +162,7 @@ class ResidentQuery:
         """The list's filters, plus one for each other fact named in the URL (as in a count's link)."""
         grid = self.grids.build_filter()
         standard = [self._build_standard_filter(key) for key in AFTER_DAY]
-        standard.insert(AFTER_DAY.index(MARK) + 1, self._build_also_filter())
+        standard.insert(AFTER_DAY.index(MARK) + 1, self._build_all_marks_filter())
         found: list[Filter] = [
             SearchFilter(_("姓名、首字母、门牌、电话或卡号"), apply=self._filter_by_search_text),
             *(replace(one, apply=_leave_rows_unfiltered) for one in build_compound_filters(self.viewer, READ)),

@@ -108,7 +108,7 @@ def review_resident_mark(request: Request, uuid: UUID) -> HttpResponse:
     kind, today = get_mark_kinds_by_code()[mark.kind], to_local_date(now)
     authorize_sensitive_read([mark.person], field="marks", purpose=CHECKING, viewer=viewer, now=now)
 
-    def run(form: MarkReviewForm) -> None:
+    def save_review_from_form(form: MarkReviewForm) -> None:
         data = dict(form.cleaned_data)
         if (found := data.pop("found")) == WRONG:
             actions.delete_resident_mark(mark=mark, by=viewer, now=now)
@@ -125,7 +125,7 @@ def review_resident_mark(request: Request, uuid: UUID) -> HttpResponse:
     note = _("保存即记为今天已核实，%(n)s 个月后再提醒。结束了的标签不再计入名单和统计。") % {"n": kind.months}
     action = Action(
         _("核实标签：%(name)s") % {"name": kind.title},
-        run,
+        save_review_from_form,
         partial(MarkReviewForm, initial=initial),
         note=note,
         button=_("保存"),
@@ -142,7 +142,7 @@ def show_marks_due_for_review(request: Request) -> HttpResponse:
     kinds = get_mark_kinds_by_code()
 
     # The list shows who has which mark, so each displayed page is written to the access log.
-    def log(rows: list[Mark]) -> list[Mark]:
+    def log_mark_access(rows: list[Mark]) -> list[Mark]:
         authorize_sensitive_read((row.person for row in rows), field="marks", purpose=CHECKING, viewer=viewer, now=now)
         return rows
 
@@ -179,7 +179,7 @@ def show_marks_due_for_review(request: Request) -> HttpResponse:
         key="uuid",
         bulk={"confirm": BulkAction(_("确认仍然属实"), build_confirmation)},
         links=[Link(_("标签设置"), reverse("people:mark_kinds"), "wrench")],
-        prepare=log,
+        prepare=log_mark_access,
         export=None,
         empty=_("没有到期要核实的标签"),
     )

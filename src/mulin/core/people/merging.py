@@ -52,7 +52,7 @@ class MergeContext:
         """Leave a row with the record that is merged away."""
         self.spared.add((type(row), row.pk))
 
-    def text(self) -> str:
+    def dump_undo_steps(self) -> str:
         """Return the undo steps as JSON for storage."""
         return json.dumps(self.steps, ensure_ascii=False)
 

@@ -116,14 +116,14 @@ def compare_and_merge_people(request: Request, uuid: UUID) -> HttpResponse:
     if person.guest and not other.guest:  # the resident's record is the one that stays
         person, other = other, person
 
-    def run(_form: object) -> None:
+    def merge_people_from_form(_form: object) -> None:
         taken = [name for name in SELECTABLE_FIELDS if request.POST.get(name) == OTHER]
         two = request.POST.get(HOME) == BOTH
         actions.merge_people(keep=person, other=other, taken=taken, two_homes=two, by=viewer, now=timezone.now())
 
     action = Action(
         _("合并重复档案"),
-        run,
+        merge_people_from_form,
         fields="people/merge.html",
         note=_("合并后只留一份档案：两张邻里卡都能用，爱心储蓄卡的时间相加，开会只算一人。合并错了可以撤销。"),
         success=_("已合并。合并错了，可以在“已合并的档案”里撤销。"),

@@ -186,7 +186,7 @@ def serve_signup_paste_page(
             *sent, pasted=pasted, target=target, viewer=request.viewer, options=options or {}, skipped=skipped
         )
 
-    def run(form: SignUpListForm) -> HttpResponse | None:
+    def preview_or_save_lines(form: SignUpListForm) -> HttpResponse | None:
         if form.is_previewed and _save_pasted_lines(request, form, target):
             return None
         preview = build_form(pasted=form.cleaned_data["text"])
@@ -196,6 +196,12 @@ def serve_signup_paste_page(
     confirming = bool(request.POST.get("previewed"))
     button = _("确认加入名单") if confirming else _("下一步：核对")
     action = Action(
-        TITLE, run, build_form, note=note, success="", button=button, fields="people/sign_up_list_fields.html"
+        TITLE,
+        preview_or_save_lines,
+        build_form,
+        note=note,
+        success="",
+        button=button,
+        fields="people/sign_up_list_fields.html",
     )
     return serve_action(request, replace(subject, facts=""), action)

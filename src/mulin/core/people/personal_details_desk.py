@@ -104,7 +104,7 @@ def edit_resident_particulars(request: Request, uuid: UUID) -> HttpResponse:
         # Called only to log the access: the form shows the stored ethnicity.
         read_ethnicities([person], viewer=viewer, purpose=gettext_noop("更正居民档案"), now=now)
 
-    def run(form: ParticularsForm) -> None:
+    def update_details_from_form(form: ParticularsForm) -> None:
         data = form.cleaned_data
         try:
             actions.update_particulars(
@@ -122,7 +122,7 @@ def edit_resident_particulars(request: Request, uuid: UUID) -> HttpResponse:
 
     form = partial(ParticularsForm, with_ethnicity=may_see_sensitive_data(viewer, person), initial=initial)
     note = _("都可以不填，办事、填表用得着才登记。有了出生日期，年龄和选民资格都按周岁算。")
-    action = Action(_("编辑基本信息"), run, form, note=note, button=_("保存"))
+    action = Action(_("编辑基本信息"), update_details_from_form, form, note=note, button=_("保存"))
     return serve_action(request, build_person_page_subject(person), action)
 
 
@@ -140,7 +140,7 @@ def edit_identity_number(request: Request, uuid: UUID) -> HttpResponse:
         )
         return serve_action(request, build_person_page_subject(person), removal, "remove")
 
-    def run(form: IdentityNumberForm) -> None:
+    def set_number_from_form(form: IdentityNumberForm) -> None:
         try:
             taken = actions.set_identity_number(person=person, by=viewer, now=now, **form.cleaned_data)
         except actions.Disagreement:
@@ -154,7 +154,7 @@ def edit_identity_number(request: Request, uuid: UUID) -> HttpResponse:
 
     label = _("更正身份证号") if IdentityNumber.objects.filter(person=person).exists() else _("登记身份证号")
     note = _("号码加密保存，每次查看都有记录。档案里没有出生日期和性别的，按号码填入。办事用得着才登记。")
-    action = Action(label, run, IdentityNumberForm, note=note, button=_("保存"), success="")
+    action = Action(label, set_number_from_form, IdentityNumberForm, note=note, button=_("保存"), success="")
     return serve_action(request, build_person_page_subject(person), action)
 
 

@@ -76,22 +76,24 @@ def list_person_merges(person: Person) -> list[dict[str, Any]]:
 def _list_record_action_links(person: Person) -> list[Link]:
     record, rights = _("档案"), _("授权和权利")
 
-    def link(label: str, name: str, icon: str, group: str, query: str = "", *, frequent: bool = False) -> Link:
+    def build_action_link(
+        label: str, name: str, icon: str, group: str, query: str = "", *, frequent: bool = False
+    ) -> Link:
         return Link(label, reverse(f"people:{name}", args=[person.uuid]) + query, icon, group, frequent)
 
-    moves = [link(_("迁出或去世登记"), "left", "door-open", record, frequent=True)]
+    moves = [build_action_link(_("迁出或去世登记"), "left", "door-open", record, frequent=True)]
     if person.left_on:
         moves = [
-            link(_("更正迁出或去世日期"), "left", "calendar-days", record),
-            link(_("迁回登记"), "back", "door-open", record, frequent=True),
-            link(_("撤销迁出或去世登记"), "back", "undo-2", record, "?do=mistake"),
+            build_action_link(_("更正迁出或去世日期"), "left", "calendar-days", record),
+            build_action_link(_("迁回登记"), "back", "door-open", record, frequent=True),
+            build_action_link(_("撤销迁出或去世登记"), "back", "undo-2", record, "?do=mistake"),
         ]
     return [
-        link(_("编辑档案"), "edit", "pencil-line", record, frequent=True),
-        link(_("合并重复档案"), "same", "merge", record),
+        build_action_link(_("编辑档案"), "edit", "pencil-line", record, frequent=True),
+        build_action_link(_("合并重复档案"), "same", "merge", record),
         *moves,
-        link(_("登记授权同意"), "agree", "shield-check", rights),
-        link(_("登记委托代办"), "entrust", "handshake", rights),
+        build_action_link(_("登记授权同意"), "agree", "shield-check", rights),
+        build_action_link(_("登记委托代办"), "entrust", "handshake", rights),
     ]
 
 

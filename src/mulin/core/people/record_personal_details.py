@@ -93,15 +93,15 @@ def build_particulars_context(person: Person, viewer: Viewer, now: datetime) -> 
 def list_particulars_action_links(person: Person, context: dict[str, Any]) -> list[Link]:
     """Return the menu links (更多操作) that edit a resident's details, identity number and marks."""
 
-    def link(label: str, name: str, icon: str, query: str = "") -> Link:
+    def build_action_link(label: str, name: str, icon: str, query: str = "") -> Link:
         return Link(label, reverse(f"people:{name}", args=[person.uuid]) + query, icon, _("基本信息和标签"))
 
-    links = [link(_("编辑基本信息"), "particulars", "pencil-line")]
+    links = [build_action_link(_("编辑基本信息"), "particulars", "pencil-line")]
     if context.get("number_state"):
         links += [
-            link(_("更正身份证号"), "number", "key-round"),
-            link(_("删除身份证号"), "number", "trash-2", "?do=remove"),
+            build_action_link(_("更正身份证号"), "number", "key-round"),
+            build_action_link(_("删除身份证号"), "number", "trash-2", "?do=remove"),
         ]
     elif context:
-        links.append(link(_("登记身份证号"), "number", "key-round"))
-    return [*links, link(_("添加标签"), "add_mark", "plus")] if context else links
+        links.append(build_action_link(_("登记身份证号"), "number", "key-round"))
+    return [*links, build_action_link(_("添加标签"), "add_mark", "plus")] if context else links

@@ -24,7 +24,7 @@ def show_vacancy(request: Request, uuid: UUID) -> HttpResponse:
     row = gate.get_visible_or_404(Vacancy.objects.select_related("departure"), viewer, "read", uuid=uuid)
     readable = gate.filter_visible(Person.objects.all(), viewer, "read")
 
-    def close(_form: forms.Form) -> str:
+    def close_without_successor(_form: forms.Form) -> str:
         close_vacancy(vacancy=row, by=viewer, now=timezone.now())
         return reverse("desk")
 
@@ -43,7 +43,7 @@ def show_vacancy(request: Request, uuid: UUID) -> HttpResponse:
     )
     action = Action(
         _("不再需要接替"),
-        close,
+        close_without_successor,
         forms.Form,
         note=_("这条待办随即结束，别的都不变。"),
         success=_("这条待办结束了。"),

@@ -174,7 +174,7 @@ def add_child_place(request: Request, uuid: UUID) -> HttpResponse:
     """Add a place below another."""
     row = _get_editable_place_or_404(request, uuid)
 
-    def run(form: NewPlaceForm) -> None:
+    def add_place_from_form(form: NewPlaceForm) -> None:
         new = actions.add_place(parent=row, by=request.viewer, now=timezone.now(), **form.cleaned_data)
         messages.success(request, _("已新增：%(name)s。") % {"name": new.name})
 
@@ -184,4 +184,6 @@ def add_child_place(request: Request, uuid: UUID) -> HttpResponse:
     is_building = row.kind == Kind.BUILDING
     note = _("代号写门号，比如 201；有单元的写 2-201。") if is_building else _("代号以后不能改。")
     label = _("新增门牌") if is_building else _("新增下级")
-    return serve_action(request, record, Action(label, run, partial(NewPlaceForm, parent=row), note=note, success=""))
+    return serve_action(
+        request, record, Action(label, add_place_from_form, partial(NewPlaceForm, parent=row), note=note, success="")
+    )

@@ -166,7 +166,7 @@ class _HoursParser:
         self.bare = False
         self._set_day_slots([day for day in self.days if day not in self.shut], slots)
 
-    def end(self) -> None:
+    def finish_parsing(self) -> None:
         """Finish the last clause, and reject text that leaves days without hours or is never open."""
         self._end_clause(";")
         if self.days or self.holiday or not any(self.week):
@@ -353,7 +353,7 @@ def parse_opening_hours(text: str) -> OpeningHours | None:
     try:
         for kind, word in _tokenize_hours(text):
             reader.consume_token(kind, word)
-        reader.end()
+        reader.finish_parsing()
     except _TwoWays as wrong:
         asked = _("“%(text)s”分不清是上午还是下午。开放时间请按 24 小时写，像 9:00-17:00 这样。")
         raise build_quoting_refusal(asked, text) from wrong

@@ -31,7 +31,7 @@ def delete_files_on_commit(*names: str, now: datetime) -> None:
     """
     job = None if storage.is_storage_local() else _enqueue_file_deletion(names, now)
 
-    def attempt() -> None:
+    def try_deleting_files() -> None:
         where = storage.get_storage_backend().describe()
         if job and time.monotonic() - _failed_at.get(where, -BACKOFF_SECONDS) < BACKOFF_SECONDS:
             return
@@ -47,7 +47,7 @@ def delete_files_on_commit(*names: str, now: datetime) -> None:
                 # The files are gone, so the job that was queued as a fallback is not needed.
                 Job.objects.filter(pk=job.pk, state=State.WAITING).delete()
 
-    transaction.on_commit(attempt, robust=True)
+    transaction.on_commit(try_deleting_files, robust=True)
 
 
 def _enqueue_file_deletion(names: Sequence[str], now: datetime) -> Job:
@@ -61,7 +61,7 @@ def _delete_files(names: Sequence[str]) -> None:
 
 
 def _run_file_deletion_job(work: JobRun) -> None:
-    with work.held():
+    with work.keep_lease_alive():
         _delete_files(work.facts["names"])
 
 

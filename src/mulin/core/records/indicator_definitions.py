@@ -195,9 +195,11 @@ def find_indicator_definition(key: str, version: int) -> IndicatorDefinition | N
 def list_caveat_indicators(one: IndicatorDefinition, month: date) -> list[IndicatorDefinition]:
     """Return the indicators that must be shown beside the given one, as they reveal how it could be gamed."""
 
-    def subject(it: IndicatorDefinition) -> str:
+    def get_indicator_topic(it: IndicatorDefinition) -> str:
         return "survey" if it.shape is Aggregation.ASKED else it.heading
 
     return [
-        it for it in list_indicators_in_force(month) if it.caveat and it.key != one.key and subject(it) == subject(one)
+        it
+        for it in list_indicators_in_force(month)
+        if it.caveat and it.key != one.key and get_indicator_topic(it) == get_indicator_topic(one)
     ]

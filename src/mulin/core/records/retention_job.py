@@ -35,7 +35,7 @@ def run_retention_job(work: JobRun) -> None:
                 gone = step(now=work.now())
                 if gone:
                     work.report_counters(**{_get_counter_name(kept): work.told.get(_get_counter_name(kept), 0) + gone})
-    with work.held():
+    with work.keep_lease_alive():
         archive_disposal.record_due_archives(now=work.now())
         vacuum.optimize_fts_tables()
         vacuum.checkpoint_database_wal()

@@ -192,11 +192,11 @@ def list_open_tasks(viewer: Viewer, *, now: datetime, only: str = "") -> list[Ta
         if (kind.verb, task.key) not in recused and (shown := kind.refine(task, today) if kind.refine else task)
     ]
 
-    def turn(task: Task) -> tuple[object, ...]:
+    def get_task_sort_key(task: Task) -> tuple[object, ...]:
         later = task.at is None or task.due != today
         return not task.kind.urgent, later, task.due, task.at or now, task.kind.name, task.ends or now, task.key
 
-    return sorted(tasks, key=turn)
+    return sorted(tasks, key=get_task_sort_key)
 
 
 def _defer_to_first_day(task: Task, switches: FeatureSwitches) -> Task:

@@ -43,39 +43,42 @@ def render_trend_chart(
     step = choose_grid_step(max([0, *bars, *dashed, *solid]))
     xs = [LEFT + (WIDTH - LEFT) * (2 * n + 1) // (2 * len(labels)) for n in range(len(labels))]
 
-    def height(value: int) -> int:
+    def scale_to_height(value: int) -> int:
         return (BOTTOM - TOP) * value // (step * GRID_LINES)
 
-    def plot(values: Sequence[int]) -> list[tuple[int, int]]:
-        return [(x, BOTTOM - height(value)) for x, value in zip(xs, values, strict=True)]
+    def compute_line_points(values: Sequence[int]) -> list[tuple[int, int]]:
+        return [(x, BOTTOM - scale_to_height(value)) for x, value in zip(xs, values, strict=True)]
 
     grid = format_html_join(
         "",
         '<path class="chart__{}" d="M{} {}H{}"/><text x="{}" y="{}" dy="5" text-anchor="end">{}</text>',
         (
             ("grid" if n else "axis", LEFT, y, WIDTH, LEFT - 6, y, n * step)
-            for n, y in ((n, BOTTOM - height(n * step)) for n in range(GRID_LINES + 1))
+            for n, y in ((n, BOTTOM - scale_to_height(n * step)) for n in range(GRID_LINES + 1))
         ),
     )
     columns = format_html_join(
         "",
         '<rect class="chart__bar" x="{}" y="{}" width="20" height="{}" rx="2"/>'
         '<text x="{}" y="{}" text-anchor="middle">{}</text>',
-        ((x - 10, y, BOTTOM - y, x, BOTTOM + 20, label) for (x, y), label in zip(plot(bars), labels, strict=True)),
+        (
+            (x - 10, y, BOTTOM - y, x, BOTTOM + 20, label)
+            for (x, y), label in zip(compute_line_points(bars), labels, strict=True)
+        ),
     )
-    dots = format_html_join("", '<circle class="chart__dot" cx="{}" cy="{}" r="3.5"/>', plot(solid))
+    dots = format_html_join("", '<circle class="chart__dot" cx="{}" cy="{}" r="3.5"/>', compute_line_points(solid))
     named = sorted({bars.index(max(bars)), len(bars) - 1}) if bars else []  # the peak and the latest
     values = format_html_join(
         "",
         '<text class="chart__value" x="{}" y="{}" text-anchor="middle">{}</text>',
-        ((xs[n], BOTTOM - height(bars[n]) - 7, bars[n]) for n in named if bars[n]),
+        ((xs[n], BOTTOM - scale_to_height(bars[n]) - 7, bars[n]) for n in named if bars[n]),
     )
     return format_html(
         '<svg class="chart" viewBox="0 0 {} {}" role="img" aria-label="{}">{}{}'
         '<polyline class="chart__line chart__line--done" points="{}"/><polyline class="chart__line" points="{}"/>'
         "{}{}</svg>",
         *(WIDTH, HEIGHT, description, grid, columns),
-        *(_join_points(plot(dashed)), _join_points(plot(solid)), dots, values),
+        *(_join_points(compute_line_points(dashed)), _join_points(compute_line_points(solid)), dots, values),
     )
 
 

@@ -95,9 +95,9 @@ def declare_page_access(
         program=program,
     )
 
-    def wrap(view: View) -> View:
+    def decorate_view(view: View) -> View:
         @wraps(view)
-        def guarded(request: Request, *args: Any, **kwargs: Any) -> HttpResponse:
+        def check_access_and_call_view(request: Request, *args: Any, **kwargs: Any) -> HttpResponse:
             if request.method not in admission.methods:
                 return HttpResponseNotAllowed(admission.methods)
             if any("\x00" in value for value in kwargs.values() if isinstance(value, str)):
@@ -118,21 +118,21 @@ def declare_page_access(
                 response.headers.setdefault("Cache-Control", "no-cache")
             return response
 
-        guarded.admission = admission  # type: ignore[attr-defined]
-        guarded.csrf_exempt = program  # type: ignore[attr-defined]
-        return guarded
+        check_access_and_call_view.admission = admission  # type: ignore[attr-defined]
+        check_access_and_call_view.csrf_exempt = program  # type: ignore[attr-defined]
+        return check_access_and_call_view
 
-    return wrap
+    return decorate_view
 
 
 def allow_large_file(megabytes: int, refuse: Callable[[Request], HttpResponse]) -> Callable[[View], View]:
     """Raise a view's upload limit for visitors who may open it; `refuse` answers a file over that limit."""
 
-    def wrap(view: View) -> View:
+    def set_upload_limit(view: View) -> View:
         view.large_file = (megabytes * 2**20, refuse)  # type: ignore[attr-defined]
         return view
 
-    return wrap
+    return set_upload_limit
 
 
 def may_open_url(path: str, viewer: Viewer) -> bool:

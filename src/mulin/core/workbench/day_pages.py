@@ -45,13 +45,13 @@ def build_date_correction_action(row: Model, viewer: Viewer) -> Action | None:
         return None
     days = list(source.list_days(row))
 
-    def correct(form: DateCorrectionForm) -> None:
+    def correct_dates_from_form(form: DateCorrectionForm) -> None:
         based_on = form.cleaned_data[VERSION]
         day_corrections.correct_record_dates(row=row, days=form.days, based_on=based_on, by=viewer, now=timezone.now())
 
     return Action(
         _("更正日期"),
-        correct,
+        correct_dates_from_form,
         lambda *sent: DateCorrectionForm(*sent, days=days),
         offered=bool(days),
         note=_("改早、改晚都可以，原来记的和更正后的都保留。%(follows)s") % {"follows": source.note},

@@ -48,18 +48,18 @@ def compute_merkle_root(hashes: Sequence[str]) -> str:
 def build_inclusion_proof(hashes: Sequence[str], place: int) -> list[str]:
     """Return the Merkle inclusion proof of the row at index `place`: sibling nodes from the leaf upward."""
 
-    def path(low: int, high: int) -> list[bytes]:
+    def collect_sibling_hashes(low: int, high: int) -> list[bytes]:
         if high - low == 1:
             return []
         middle = low + _largest_power_of_two_below(high - low)
         if place < middle:
-            return [*path(low, middle), _hash_subtree(leaves[middle:high])]
-        return [*path(middle, high), _hash_subtree(leaves[low:middle])]
+            return [*collect_sibling_hashes(low, middle), _hash_subtree(leaves[middle:high])]
+        return [*collect_sibling_hashes(middle, high), _hash_subtree(leaves[low:middle])]
 
     if not 0 <= place < len(hashes):
         raise IndexError(f"place {place} of {len(hashes)}")
     leaves = [_hash_leaf(text) for text in hashes]
-    return [node.hex() for node in path(0, len(leaves))]
+    return [node.hex() for node in collect_sibling_hashes(0, len(leaves))]
 
 
 def is_valid_inclusion_proof(text: str, place: int, size: int, proof: Sequence[str], expected: str) -> bool:
@@ -93,18 +93,24 @@ def is_valid_inclusion_proof(text: str, place: int, size: int, proof: Sequence[s
 def build_consistency_proof(hashes: Sequence[str], earlier: int) -> list[str]:
     """Return the Merkle proof that the first `earlier` rows are a prefix of this tree (1 <= earlier <= size)."""
 
-    def path(low: int, high: int, size: int, *, whole: bool) -> list[bytes]:
+    def collect_subproof_hashes(low: int, high: int, size: int, *, whole: bool) -> list[bytes]:
         if size == high - low:
             return [] if whole else [_hash_subtree(leaves[low:high])]
         cut = _largest_power_of_two_below(high - low)
         if size <= cut:
-            return [*path(low, low + cut, size, whole=whole), _hash_subtree(leaves[low + cut : high])]
-        return [*path(low + cut, high, size - cut, whole=False), _hash_subtree(leaves[low : low + cut])]
+            return [
+                *collect_subproof_hashes(low, low + cut, size, whole=whole),
+                _hash_subtree(leaves[low + cut : high]),
+            ]
+        return [
+            *collect_subproof_hashes(low + cut, high, size - cut, whole=False),
+            _hash_subtree(leaves[low : low + cut]),
+        ]
 
     if not 1 <= earlier <= len(hashes):
         raise IndexError(f"{earlier} of {len(hashes)}")
     leaves = [_hash_leaf(text) for text in hashes]
-    return [node.hex() for node in path(0, len(leaves), earlier, whole=True)]
+    return [node.hex() for node in collect_subproof_hashes(0, len(leaves), earlier, whole=True)]
 
 
 def is_valid_consistency_proof(
@@ -126,20 +132,20 @@ def is_valid_consistency_proof(
         return False
     nodes = [bytes.fromhex(node) for node in proof]
 
-    def rebuild(total: int, part: int, *, whole: bool) -> tuple[bytes, bytes]:
+    def rebuild_both_roots(total: int, part: int, *, whole: bool) -> tuple[bytes, bytes]:
         if part == total:
             node = bytes.fromhex(earlier_root) if whole else nodes.pop(0)
             return node, node
         cut = _largest_power_of_two_below(total)
         if part <= cut:
-            old, new = rebuild(cut, part, whole=whole)
+            old, new = rebuild_both_roots(cut, part, whole=whole)
             return old, _hash_inner_node(new, nodes.pop(0))
-        old, new = rebuild(total - cut, part - cut, whole=False)
+        old, new = rebuild_both_roots(total - cut, part - cut, whole=False)
         left = nodes.pop(0)
         return _hash_inner_node(left, old), _hash_inner_node(left, new)
 
     try:
-        old, new = rebuild(size, earlier, whole=True)
+        old, new = rebuild_both_roots(size, earlier, whole=True)
     except IndexError:
         return False
     return not nodes and old.hex() == earlier_root and new.hex() == later_root

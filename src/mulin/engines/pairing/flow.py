@@ -24,7 +24,7 @@ class MinCostFlow:
         self._left: list[int] = []
         self._cost: list[int] = []
 
-    def arc(self, tail: int, head: int, capacity: int, cost: int) -> int:
+    def add_arc(self, tail: int, head: int, capacity: int, cost: int) -> int:
         """Add an arc to the flow network and return its number."""
         number = len(self._to)
         for start, end, room, price in ((tail, head, capacity, cost), (head, tail, 0, -cost)):
@@ -34,7 +34,7 @@ class MinCostFlow:
             self._cost.append(price)
         return number
 
-    def used(self, arc: int) -> int:
+    def get_arc_flow(self, arc: int) -> int:
         """Return the flow on an arc."""
         # Arcs are stored in pairs: `arc ^ 1` is the reverse arc, whose free capacity equals the flow.
         return self._left[arc ^ 1]

@@ -105,7 +105,7 @@ def repair(
         while (better := work.fill_free_slot(helper)) is not None:
             chains.append(_convert_path_to_moves(problem, cost, better, {}))
     prices = (work.price[HOUSEHOLD], work.price[HELPER])
-    return Plan(work.edges(), *prices, "repair", plan.stability, tuple(chains), left)
+    return Plan(work.list_paired_edges(), *prices, "repair", plan.stability, tuple(chains), left)
 
 
 def _reset_changed_households(work: ResidualNetwork, again: set[int]) -> list[int]:

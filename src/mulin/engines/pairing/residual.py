@@ -89,7 +89,7 @@ class ResidualNetwork:
         del self.get_households_of(helper)[household], self.get_helpers_of(household)[helper]
         self._changed[edge] = False
 
-    def edges(self) -> Ints:
+    def list_paired_edges(self) -> Ints:
         """Return the edges that are currently pairs, in ascending order."""
         gone = np.array([edge for edge, there in self._changed.items() if not there], np.int64)
         new = np.array([edge for edge, there in self._changed.items() if there], np.int64)

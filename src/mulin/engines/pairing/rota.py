@@ -157,21 +157,21 @@ def _schedule_helper_week(
     blocks = {key: first_day + len(days) + rank for rank, key in enumerate(blocks)}
     net = MinCostFlow(first_day + len(days) + len(blocks))
     for node in blocks.values():
-        net.arc(node, sink, 1, 0)
+        net.add_arc(node, sink, 1, 0)
     arcs: list[tuple[int, Duty]] = []
     for place, wish in enumerate(wishes):
-        net.arc(source, count + place, max(0, wish.visits), 0)
+        net.add_arc(source, count + place, max(0, wish.visits), 0)
         # This costly bypass takes the visits that find no time, so that the lowest risks are left out first.
-        net.arc(count + place, sink, max(0, wish.visits), LEFT_OUT * wish.risk)
+        net.add_arc(count + place, sink, max(0, wish.visits), LEFT_OUT * wish.risk)
         for slot in sorted(wish.slots & free, key=lambda one: (known[one].day, known[one].begin, one)):
             node = days[place, known[slot].day]
             cost = 0 if slot in wish.usual else CHANGED_TIME
-            arcs.append((net.arc(node, blocks[block[slot]], 1, cost), Duty(wish.helper, wish.household, slot)))
+            arcs.append((net.add_arc(node, blocks[block[slot]], 1, cost), Duty(wish.helper, wish.household, slot)))
         for (owner, _), node in days.items():
             if owner == place:
-                net.arc(count + place, node, 1, 0)
+                net.add_arc(count + place, node, 1, 0)
     net.send(source, sink, sum(max(0, wish.visits) for wish in wishes))
-    placed = [duty for arc, duty in arcs if net.used(arc)]
+    placed = [duty for arc, duty in arcs if net.get_arc_flow(arc)]
     short = [
         (wish.helper, wish.household, left)
         for wish in wishes

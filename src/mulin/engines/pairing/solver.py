@@ -21,7 +21,7 @@ def _solve_by_augmenting_paths(problem: Problem, cost: Ints) -> tuple[Ints, Ints
     for place in np.argsort(-problem.risk, kind="stable").tolist():
         for _ in range(int(problem.demand[place])):
             work.assign_helper_to(place)
-    edges = work.edges()
+    edges = work.list_paired_edges()
     used = np.zeros(len(problem.rows), bool)
     used[edges] = True
     found = compute_dual_prices(problem, EdgeArrays(problem.rows, problem.cols, cost, used))

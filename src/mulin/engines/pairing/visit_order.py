@@ -91,7 +91,7 @@ def _compute_earliest_ends(
     home = len(stops)
     done: HeldKarpTable = {}
 
-    def visit(chosen: int, left: int, start: int, stop: int) -> None:
+    def try_next_stop(chosen: int, left: int, start: int, stop: int) -> None:
         if chosen >> stop & 1 or walk[start][stop] < 0:
             return
         begin = max(left + walk[start][stop], spans[stop][0])
@@ -100,12 +100,12 @@ def _compute_earliest_ends(
             done[key] = (begin + stops[stop], begin, start if start != home else -1)
 
     for stop in range(home):
-        visit(0, 0, home, stop)
+        try_next_stop(0, 0, home, stop)
     for chosen in range(1, 1 << home):
         for last in range(home):
             if (chosen, last) in done:
                 for stop in range(home):
-                    visit(chosen, done[chosen, last][0], last, stop)
+                    try_next_stop(chosen, done[chosen, last][0], last, stop)
     return done
 
 

@@ -93,10 +93,10 @@ def _build_reachable_area(cost: Costs, origin: Snap, time: NDArray[np.int32], li
     )
     east, north = metres_per_degree(np.array(net.origin[1] / 1e7))
 
-    def degrees(xy: Floats) -> Floats:
+    def metres_to_degrees(xy: Floats) -> Floats:
         return xy / [float(east), float(north)] + [net.origin[0] / 1e7, net.origin[1] / 1e7]
 
-    return Area(limit_s, shapely.transform(shape, degrees), int((high - low).sum()) // 1000, int(shape.area))
+    return Area(limit_s, shapely.transform(shape, metres_to_degrees), int((high - low).sum()) // 1000, int(shape.area))
 
 
 def _find_reached_stretches(cost: Costs, origin: Snap, time: NDArray[np.int32], limit: int) -> tuple[Ints, Ints, Ints]:

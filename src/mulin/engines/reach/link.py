@@ -96,20 +96,25 @@ def _connect_new_junction(
     """Add edges from a new mid-edge junction to both ends of its edge and to other new junctions on it."""
     net = cost.net
 
-    def point_of(node: int) -> int:
+    def get_junction_point(node: int) -> int:
         return int(net.node_point[node]) if node < net.size else nodes[node - net.size]
 
     first, last = int(net.seg_start[station.edge]), int(net.seg_start[station.edge + 1])
     u, v = int(net.u[station.edge]), int(net.v[station.edge])
     here = (station.segment, station.along_mm)
     growth.add_edge(
-        u, station.node, _copy_segments_between(cost, (first, 0), here, (point_of(u), point_of(station.node)))
+        u,
+        station.node,
+        _copy_segments_between(cost, (first, 0), here, (get_junction_point(u), get_junction_point(station.node))),
     )
     growth.add_edge(
         station.node,
         v,
         _copy_segments_between(
-            cost, here, (last - 1, int(net.length_mm[last - 1])), (point_of(station.node), point_of(v))
+            cost,
+            here,
+            (last - 1, int(net.length_mm[last - 1])),
+            (get_junction_point(station.node), get_junction_point(v)),
         ),
     )
     for other in stations:
@@ -117,7 +122,7 @@ def _connect_new_junction(
             there = (other.segment, other.along_mm)
             ends = (station.node, other.node) if here <= there else (other.node, station.node)
             run = _copy_segments_between(
-                cost, min(here, there), max(here, there), (point_of(ends[0]), point_of(ends[1]))
+                cost, min(here, there), max(here, there), (get_junction_point(ends[0]), get_junction_point(ends[1]))
             )
             growth.add_edge(*ends, run)
 

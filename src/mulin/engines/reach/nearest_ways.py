@@ -24,14 +24,14 @@ class Projections:
     metres: Floats
     share: Floats
 
-    def take(self, which: Ints | NDArray[np.bool_]) -> Projections:
+    def select_rows(self, which: Ints | NDArray[np.bool_]) -> Projections:
         """Return the selected projections."""
         return Projections(self.point[which], self.segment[which], self.metres[which], self.share[which])
 
     def nearest(self) -> Projections:
         """Return each point's nearest projection, in point order; the first segment wins a tie."""
         order = np.lexsort((self.segment, self.metres, self.point))
-        return self.take(order[np.flatnonzero(np.diff(self.point[order], prepend=-1))])
+        return self.select_rows(order[np.flatnonzero(np.diff(self.point[order], prepend=-1))])
 
 
 def project_onto_segments(net: Network, lon7: Ints, lat7: Ints, radius_m: float | None = None) -> Projections:
@@ -56,7 +56,7 @@ def project_onto_segments(net: Network, lon7: Ints, lat7: Ints, radius_m: float 
     share = np.clip(-(ax * dx + ay * dy) / np.where(square > 0, square, 1.0), 0.0, 1.0)
     metres = np.hypot(ax + share * dx, ay + share * dy)
     found = Projections(point, segment, metres, share)
-    return found if radius_m is None else found.take(metres <= radius_m)
+    return found if radius_m is None else found.select_rows(metres <= radius_m)
 
 
 def find_crossed_barriers(net: Network, lon7: Ints, lat7: Ints, foot: Projections) -> Ints:

@@ -119,7 +119,7 @@ def snap(net: Network, lon7: ArrayLike, lat7: ArrayLike, max_m: float = 100.0) -
         attached[behind], across[behind] = False, True
         # The second pass overwrites the first: a way with nothing in between beats a nearer one behind a wall.
         for allowed in (int(Way.WALL), 0):
-            best = other.take((stands & ~allowed) == 0).nearest()
+            best = other.select_rows((stands & ~allowed) == 0).nearest()
             at = behind[best.point]
             segment[at], metres[at], share[at] = best.segment, best.metres, best.share
             attached[at], across[at] = True, allowed > 0

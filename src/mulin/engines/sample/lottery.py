@@ -87,11 +87,11 @@ def draw_lots(tickets: Iterable[Ticket], places: int, seed: str) -> list[Lot]:
     [('b', True), ('a', False)]
     """
 
-    def lowest(ticket: Ticket) -> bytes:
+    def compute_lowest_hash(ticket: Ticket) -> bytes:
         return min(hashlib.sha256(f"{seed}\n{ticket.code}\n{n}".encode()).digest() for n in range(1, ticket.slips + 1))
 
     lots = []
-    for ticket in sorted(tickets, key=lowest):
+    for ticket in sorted(tickets, key=compute_lowest_hash):
         fits = ticket.people <= places
         places -= ticket.people if fits else 0
         lots.append(Lot(ticket, fits))

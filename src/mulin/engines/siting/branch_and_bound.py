@@ -85,7 +85,7 @@ def run_branch_and_bound(
         except _Better as better:
             # Where one better choice was, there may be others: look round before starting again.
             chosen = run_local_search(problem, 400, seed=spent + 1, start=better.chosen, kernel=kernel)
-            upper, spent = problem.value(chosen), spent + 1
+            upper, spent = problem.compute_total_cost(chosen), spent + 1
             continue
         return BranchAndBoundResult(upper, chosen, lower, certificate, nodes)
 
@@ -115,8 +115,8 @@ def _explore_branch_tree(
     start, leaning = root.price, None
     if (upper - bound) * SMALL_GAP_DIVISOR <= upper:
         start, leaning = refine_prices_by_lp(small, status, root.price, scale)
-    if leaning is not None and small.value(leaning) < upper:
-        raise _Better(small.value(leaning), keep[leaning])
+    if leaning is not None and small.compute_total_cost(leaning) < upper:
+        raise _Better(small.compute_total_cost(leaning), keep[leaning])
     stack = [(status, start, split, OUT), (status, start, split, IN)]
     while stack:
         status, price, site, state = stack.pop()

@@ -102,7 +102,7 @@ def _descend_to_local_optimum(problem: MedianProblem, chosen: Ints) -> tuple[Int
         profit = compute_swap_savings(problem, chosen)
         out, into = np.unravel_index(int(np.argmax(profit)), profit.shape)
         if profit[out, into] <= 0:
-            return chosen, problem.value(chosen)
+            return chosen, problem.compute_total_cost(chosen)
         chosen[out] = into
 
 

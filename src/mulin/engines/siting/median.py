@@ -155,16 +155,16 @@ def solve_p_median(
     deadline = None if time_s is None else time.monotonic() + time_s
     scale = choose_price_scale(question)
     chosen = run_local_search(question, 60 if kernel or question.cost.size <= SMALL_CELLS else 8, kernel=kernel)
-    root = compute_root_prices(question, question.value(chosen), scale, kernel=kernel)
+    root = compute_root_prices(question, question.compute_total_cost(chosen), scale, kernel=kernel)
     if root.chosen is not None:
         chosen = run_local_search(question, 30, seed=2, start=root.chosen, kernel=kernel)
-    root.upper = question.value(chosen)
+    root.upper = question.compute_total_cost(chosen)
     # A proof takes longest where the plan is not yet the best: look again before proving.
     vain, seed = 0, 3
     while not is_gap_closed(root, scale) and vain < (3 if kernel else 1):
         chosen = run_local_search(question, 400 if kernel else 20, seed=seed, start=chosen, kernel=kernel)
-        vain = 0 if question.value(chosen) < root.upper else vain + 1
-        root.upper, seed = question.value(chosen), seed + 1
+        vain = 0 if question.compute_total_cost(chosen) < root.upper else vain + 1
+        root.upper, seed = question.compute_total_cost(chosen), seed + 1
     proof = run_branch_and_bound(
         question,
         root,
@@ -187,7 +187,7 @@ def build_siting_result(
     note: str,
 ) -> Siting:
     """Build the public `Siting` result from the chosen sites and their proof."""
-    value = question.value(chosen)
+    value = question.compute_total_cost(chosen)
     nearest = np.argmin(question.cost[:, chosen], axis=1)
     return Siting(
         tuple(question.sites[chosen].tolist()),
@@ -224,7 +224,7 @@ def is_gap_closed(root: AscentResult, scale: int) -> bool:
 
 def list_swap_alternatives(question: MedianProblem, chosen: Ints, margin: int) -> tuple[Alternative, ...]:
     """Return up to `MAX_ALTERNATIVES` plans that differ by one site and cost at most `margin` more, cheapest first."""
-    value = question.value(chosen)
+    value = question.compute_total_cost(chosen)
     profit = compute_swap_savings(question, chosen)
     good = np.argwhere(-profit <= margin)
     order = np.argsort(-profit[good[:, 0], good[:, 1]], kind="stable")[:MAX_ALTERNATIVES]
@@ -274,7 +274,11 @@ def is_valid_siting_plan(question: MedianProblem, siting: Siting) -> bool:
     if not np.isin(siting.assign, sites).all():
         return False
     paid = question.cost[np.arange(len(question.cost)), served]
-    if question.value(columns) != siting.value or int(paid.sum()) != siting.value or siting.certificate is None:
+    if (
+        question.compute_total_cost(columns) != siting.value
+        or int(paid.sum()) != siting.value
+        or siting.certificate is None
+    ):
         return False
     claimed = siting.value if siting.proven else siting.lower_bound
     return compute_certified_bound(question, siting.certificate, siting.value) >= claimed

@@ -48,7 +48,7 @@ class MedianProblem:
         """Return each demand's costs in ascending order, shape (n, m)."""
         return np.take_along_axis(self.cost, self.order.astype(np.int64), axis=1)
 
-    def value(self, chosen: ArrayLike) -> int:
+    def compute_total_cost(self, chosen: ArrayLike) -> int:
         """Return the total cost of a choice of sites, given as columns of this problem."""
         return int(self.cost[:, np.asarray(chosen)].min(axis=1).sum())
 

@@ -137,7 +137,9 @@ def programme(
     model = _ProgrammeModel(sites, rooms, wishes, len(sites) if p is None else p, reach)
     answer = scipy.optimize.milp(
         model.objective,
-        constraints=scipy.optimize.LinearConstraint(model.matrix(), np.array(model.low), np.array(model.high)),
+        constraints=scipy.optimize.LinearConstraint(
+            model.build_constraint_matrix(), np.array(model.low), np.array(model.high)
+        ),
         bounds=scipy.optimize.Bounds(0, np.array(model.most, float)),
         integrality=np.ones(len(model.most)),
         options={"time_limit": time_s, "mip_rel_gap": 0.0},
@@ -227,7 +229,7 @@ class _ProgrammeModel:
                 )
         self._add_constraint(dict.fromkeys(self.open.values(), 1.0), 0, self.p)
 
-    def matrix(self) -> scipy.sparse.csr_array:
+    def build_constraint_matrix(self) -> scipy.sparse.csr_array:
         """Return the constraints as a sparse matrix."""
         where = [(number, column, value) for number, row in enumerate(self.rows) for column, value in row.items()]
         rows, columns, values = zip(*where, strict=True)

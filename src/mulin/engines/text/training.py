@@ -40,7 +40,7 @@ class TrainingSet:
         classes: list[int] = []
         shares: list[np.float32] = []
 
-        def add(part: Iterable[tuple[int, str]], share: np.float32) -> None:
+        def add_training_texts(part: Iterable[tuple[int, str]], share: np.float32) -> None:
             for at, text in part:
                 if text:
                     texts.append(text)
@@ -48,14 +48,14 @@ class TrainingSet:
                     shares.append(share)
 
         used = np.flatnonzero(use).tolist()
-        add(((int(self.classes[i]), self.titles[i]) for i in used), np.float32(1))
-        add(((int(self.classes[i]), self.details[i]) for i in used), np.float32(1))
-        add(self.words, np.float32(np.clip(_MANY / max(len(used), 1), *_WORD_SHARE)))
+        add_training_texts(((int(self.classes[i]), self.titles[i]) for i in used), np.float32(1))
+        add_training_texts(((int(self.classes[i]), self.details[i]) for i in used), np.float32(1))
+        add_training_texts(self.words, np.float32(np.clip(_MANY / max(len(used), 1), *_WORD_SHARE)))
         detail = NgramClassifier.train(
             texts, np.array(classes, np.int64), self.count, np.array(shares, np.float32), DETAIL
         )
-        add(((int(self.classes[i]), self.details[i][:_PIECE]) for i in used), _PIECE_SHARE)
-        add(((int(self.classes[i]), self.details[i][-_PIECE:]) for i in used), _PIECE_SHARE)
+        add_training_texts(((int(self.classes[i]), self.details[i][:_PIECE]) for i in used), _PIECE_SHARE)
+        add_training_texts(((int(self.classes[i]), self.details[i][-_PIECE:]) for i in used), _PIECE_SHARE)
         title = NgramClassifier.train(
             texts, np.array(classes, np.int64), self.count, np.array(shares, np.float32), TITLE
         )

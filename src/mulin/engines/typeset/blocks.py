@@ -236,16 +236,16 @@ def _serialize_table(table: Table, across: int) -> TemplateData:
     total = sum(column.share for column in table.columns)
     rooms = [max(MIN_COLUMN_CHARS, across * column.share // total) for column in table.columns]
 
-    def cells(row: Sequence[str]) -> list[NarrowText]:
+    def serialize_row_cells(row: Sequence[str]) -> list[NarrowText]:
         return [NarrowText(flatten_text(text), room) for text, room in zip(row, rooms, strict=True)]
 
-    heads = cells([column.title for column in table.columns])
+    heads = serialize_row_cells([column.title for column in table.columns])
     return {
         "kind": "table",
         "columns": [
             {"title": title, "share": column.share, "align": column.align}
             for title, column in zip(heads, table.columns, strict=True)
         ],
-        "rows": [cells(row) for row in table.rows],
+        "rows": [serialize_row_cells(row) for row in table.rows],
         "row_mm": table.row_mm,
     }

@@ -131,7 +131,7 @@ class ListSheet:
         widths = self.widths_mm()
         rooms = [max(1, int((mm - CELL_INSET_MM) / EM_MM)) for mm in widths]
 
-        def cells(row: Sequence[str]) -> list[NarrowText]:
+        def serialize_row_cells(row: Sequence[str]) -> list[NarrowText]:
             return [NarrowText(flatten_text(text), room) for text, room in zip(row, rooms, strict=True)]
 
         return {
@@ -143,11 +143,13 @@ class ListSheet:
             "number_mm": NUMBER_MM,
             "columns": [
                 {"title": title, "mm": mm, "align": column.align}
-                for title, mm, column in zip(cells([c.title for c in self.columns]), widths, self.columns, strict=True)
+                for title, mm, column in zip(
+                    serialize_row_cells([c.title for c in self.columns]), widths, self.columns, strict=True
+                )
             ],
-            "rows": [cells(row) for row in self.rows],
+            "rows": [serialize_row_cells(row) for row in self.rows],
             "blank_rows": self.blank_rows,
-            "total": cells(self.total) if self.total else [],
+            "total": serialize_row_cells(self.total) if self.total else [],
             "row_mm": self.row_mm,
             "lying": self.lying,
             "qr": draw_qr_code(self.link) if self.link else None,

@@ -99,7 +99,7 @@ class Workbook:
                 for rule in part.iter("{*}dataValidation")
                 for area in (rule.get("sqref") or rule.findtext(f"{EXCEL_2006}sqref", "")).split()
             ]
-        return [(rule, area) for rule, area in self._rules[sheet] if area.holds(row, column)]
+        return [(rule, area) for rule, area in self._rules[sheet] if area.contains_cell(row, column)]
 
     def list_choices(self, sheet: Sheet, row: int, column: int) -> list[str]:
         """Return the entries of a cell's drop-down list; empty if it has none or a formula computes them."""

@@ -189,11 +189,11 @@ class _FormulaCompiler:
             step = self.compile(node)
             return lambda down: iter([_as_number(step(down))])
 
-        def read(down: int) -> Iterator[RawValue]:
+        def read_range_values(down: int) -> Iterator[RawValue]:
             top, bottom = sorted((node.area.top + down * node.moving[0], node.area.bottom + down * node.moving[1]))
             return self.reader.read_all(node.sheet, Area(top, node.area.left, bottom, node.area.right))
 
-        return read
+        return read_range_values
 
     def compile_call(self, name: str, arguments: list[Any]) -> CompiledExpression:
         if name in RANGE_FUNCTIONS:
@@ -201,7 +201,7 @@ class _FormulaCompiler:
             return lambda down: RANGE_FUNCTIONS[name](value for spread in spreads for value in spread(down))
         steps = [self.compile(one) for one in arguments]
 
-        def choose(down: int) -> RawValue:
+        def evaluate_if(down: int) -> RawValue:
             if isinstance(condition := steps[0](down), str):
                 raise NoResultError
             return steps[1 if condition else 2](down)
@@ -213,7 +213,7 @@ class _FormulaCompiler:
         if function := SCALAR_FUNCTIONS.get((name, len(steps))):
             return lambda down: function(*[step(down) for step in steps])
         others: dict[tuple[str, int], CompiledExpression] = {
-            ("IF", 3): choose,
+            ("IF", 3): evaluate_if,
             ("ROW", 0): lambda down: Decimal(self.row + down),
         }
         return others.get((name, len(steps)), _raise_no_result)
@@ -240,11 +240,11 @@ def compile_formula(formula: str, row: int, reader: CellReader) -> Callable[[int
     except (NoResultError, RecursionError):
         step = _raise_no_result
 
-    def compute(down: int) -> str | Decimal | bool:
+    def evaluate_at_offset(down: int) -> str | Decimal | bool:
         try:
             result = step(down)
         except (ArithmeticError, RecursionError) as error:
             raise NoResultError from error
         return Decimal(0) if result is None else result
 
-    return compute
+    return evaluate_at_offset

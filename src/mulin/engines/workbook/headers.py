@@ -127,11 +127,11 @@ def _header_continues_below(grid: SheetView, row: int) -> bool:
 def build_table_header(grid: SheetView, top: int, bottom: int, *, sure: bool = True) -> TableHeader:
     """Build the header from the given rows, adding the rows of numbers, keys and hints that follow them."""
 
-    def is_aside(row: int) -> bool:
+    def is_explanatory_row(row: int) -> bool:
         return _is_column_number_row(grid, row) or _is_import_key_row(grid, row) or _is_hint_row(grid, row)
 
-    rows = tuple(row for row in range(top, bottom + 1) if not is_aside(row)) or (top,)
-    while is_aside(bottom + 1):
+    rows = tuple(row for row in range(top, bottom + 1) if not is_explanatory_row(row)) or (top,)
+    while is_explanatory_row(bottom + 1):
         bottom += 1
     hint_rows = tuple(row for row in range(max(1, top - 1), bottom + 1) if row not in rows and _is_hint_row(grid, row))
     areas = [area for row in rows for area in grid.list_texts(row)]

@@ -25,7 +25,7 @@ def apply_row_insertion(
 ) -> None:
     """Insert rows into one sheet, and shift the references, merges and drawings that they affect."""
     for other in sheets:
-        other.settle_copies()
+        other.materialize_copied_rows()
         _shift_formula_references(package, other, insertion)
     for name in book.iter(f"{MAIN}definedName"):
         name.text = insertion.move_formula(name.text or "", sheet="")
@@ -89,17 +89,17 @@ def _shift_merged_areas(sheet: Sheet, insertion: RowInsertion) -> None:
 def _shift_range_attributes(root: Element, insertion: RowInsertion) -> None:
     """Shift drop-downs, conditional formats, filters, tables, links and comments; the first four also grow."""
 
-    def move(areas: str, *, stretch: bool) -> str:
+    def shift_area_list(areas: str, *, stretch: bool) -> str:
         return " ".join(str(insertion.move_area(parse_area(one), stretch=stretch)) for one in areas.split())
 
     parts = (part for part in root.iterchildren("*") if part.tag not in {f"{MAIN}sheetData", f"{MAIN}mergeCells"})
     for element in (root, *(one for part in parts for one in part.iter("*"))):
         if element.tag == f"{EXCEL_2006}sqref":
-            element.text = move(element.text or "", stretch=True)
+            element.text = shift_area_list(element.text or "", stretch=True)
         elif element.get("sqref") and element.tag != f"{MAIN}selection":
-            element.set("sqref", move(element.get("sqref"), stretch=True))
+            element.set("sqref", shift_area_list(element.get("sqref"), stretch=True))
         elif element.get("ref"):
-            element.set("ref", move(element.get("ref"), stretch=element.tag in GROWING_RANGE_TAGS))
+            element.set("ref", shift_area_list(element.get("ref"), stretch=element.tag in GROWING_RANGE_TAGS))
 
 
 def _shift_drawing_anchors(root: Element, insertion: RowInsertion) -> None:

@@ -94,5 +94,5 @@ def _compare_sheet_xml(part: bytes, strings: list[str], epoch: datetime, meant: 
         area = parse_area(merge.get("ref"))
         for number in range(area.top, min(area.bottom, last) + 1):
             for column, value in meant.get(number, {}).items():
-                if value is not None and area.holds(number, column) and (number, column) != area[:2]:
+                if value is not None and area.contains_cell(number, column) and (number, column) != area[:2]:
                     raise ReadBackError(f"{format_column_letters(column)}{number}")

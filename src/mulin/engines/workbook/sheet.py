@@ -115,7 +115,7 @@ class Sheet:
 
     def add_copies(self, after: int, count: int) -> None:
         """Add copies of a row, without its values, directly below it; those rows must not exist in the file."""
-        self.settle_copies()
+        self.materialize_copied_rows()
         model = self._get_or_create_row(after)
         cells = self.cells[after]
         formulas = {column: cell.find(FORMULA) for column, cell in cells.items() if cell.find(FORMULA) is not None}
@@ -124,7 +124,7 @@ class Sheet:
         )
         self._copied = self.copies.values
 
-    def settle_copies(self) -> None:
+    def materialize_copied_rows(self) -> None:
         """Convert the copied rows into ordinary XML elements, so that more rows can be inserted."""
         if (copies := self.copies) is not None:
             declaration = f"xmlns:{copies.model.prefix}" if copies.model.prefix else "xmlns"

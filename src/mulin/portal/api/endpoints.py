@@ -178,12 +178,12 @@ def api_endpoint(
 ) -> Callable[[EndpointHandler], Callable[..., HttpResponse]]:
     """Return a decorator that declares an API endpoint and turns its handler into a view."""
 
-    def wrap(work: EndpointHandler) -> Callable[..., HttpResponse]:
+    def decorate_handler(work: EndpointHandler) -> Callable[..., HttpResponse]:
         declared = Endpoint(path, name, summary, (*parameters, LANG), schema, work, scope, body)
         _endpoints.add(name, declared)
 
         @wraps(work)
-        def view(request: HttpRequest, **given: str) -> HttpResponse:
+        def serve_endpoint(request: HttpRequest, **given: str) -> HttpResponse:
             now = timezone.now()
             language = request.GET.get("lang", settings.LANGUAGE_CODE)
             with translation.override(language if language in LANG.schema["enum"] else settings.LANGUAGE_CODE):
@@ -195,9 +195,11 @@ def api_endpoint(
                     _serve_json_endpoint(declared, request, given, now)
                 )
 
-        return declare_page_access(everybody=True, program=True, get=body is None, post=body is not None)(view)
+        return declare_page_access(everybody=True, program=True, get=body is None, post=body is not None)(
+            serve_endpoint
+        )
 
-    return wrap
+    return decorate_handler
 
 
 def _serve_authenticated_endpoint(

@@ -96,7 +96,7 @@ def list_grid_counts(request: Request) -> HttpResponse:
         get_grid_worker_names(grids, to_local_date(now)),
     )
 
-    def build_name(row: GridRow) -> Cell:
+    def build_name_cell(row: GridRow) -> Cell:
         if row.grid is None:
             return Cell(_("未划入网格"), href=build_area_selection((row.home, NO_GRID)).url, style="soft")
         return Cell(get_grid_title(row.grid), href=reverse("grid", args=[row.grid.uuid]))
@@ -108,7 +108,7 @@ def list_grid_counts(request: Request) -> HttpResponse:
         rows=rows,
         filters=[ChoiceFilter("community", _("社区"), choices, "home")] if len(homes) > 1 else [],
         columns=[
-            Column(gettext_lazy("网格"), build_name),
+            Column(gettext_lazy("网格"), build_name_cell),
             Column(gettext_lazy("社区"), lambda row: get_community_title(row.home), shown=len(homes) > 1),
             Column(gettext_lazy("网格员"), lambda row: _build_worker_cell(row.grid, workers)),
             *(_build_count_column(label, build) for label, build in _list_count_builders(counts, viewer)),
@@ -140,13 +140,13 @@ def create_grid(request: Request) -> HttpResponse:
         )
         return serve_action(request, subject, choose)
 
-    def run(form: GridForm) -> str:
+    def save_new_grid(form: GridForm) -> str:
         key = form.cleaned_data["key"]
         grid = actions.create_grid(community=found[0], key=key, by=viewer, now=now, **form.read_values())
         return reverse("grid", args=[grid.uuid])
 
     build_form = partial(GridForm, community=found[0], today=to_local_date(now))
-    return serve_action(request, subject, Action(_("新增网格"), run, build_form, note=NOTE, button=_("保存")))
+    return serve_action(request, subject, Action(_("新增网格"), save_new_grid, build_form, note=NOTE, button=_("保存")))
 
 
 def _list_grid_places(grid: Grid) -> list[tuple[str, str]]:
@@ -182,18 +182,18 @@ def show_grid(request: Request, uuid: UUID) -> HttpResponse:
             "places": _list_grid_places(grid),
         }
 
-    def edit(form: GridForm) -> None:
+    def save_grid_changes(form: GridForm) -> None:
         actions.update_grid(grid=grid, based_on=form.cleaned_data["based_on"], by=viewer, now=now, **form.read_values())
 
-    def remove(_form: object) -> str:
+    def delete_shown_grid(_form: object) -> str:
         actions.delete_grid(grid=grid, by=viewer)
         return reverse("grids")
 
     build_form = partial(GridForm, community=grid.community, today=to_local_date(now), grid=grid)
     removal = _("楼栋和居民都不变，只是不再属于这个网格。按它筛选的视图要重新保存。不能撤回。")
     changes = {
-        "edit": Action(_("编辑网格"), edit, build_form, note=NOTE, button=_("保存"), icon="pencil-line"),
-        "remove": Action(_("删除网格"), remove, note=removal, success=_("已删除。"), icon="trash-2"),
+        "edit": Action(_("编辑网格"), save_grid_changes, build_form, note=NOTE, button=_("保存"), icon="pencil-line"),
+        "remove": Action(_("删除网格"), delete_shown_grid, note=removal, success=_("已删除。"), icon="trash-2"),
     }
     record = Record(
         title=get_grid_title(grid),

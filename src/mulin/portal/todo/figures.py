@@ -99,21 +99,28 @@ def _list_matter_figures(viewer: Viewer, now: datetime) -> list[DashboardFigure]
     # A deadline at midnight belongs to the day before, hence the second.
     longest = (today - to_local_date(n["oldest"] - timedelta(seconds=1))).days if n["oldest"] else 0
 
-    def link(**query: object) -> str:
+    def build_matter_list_url(**query: object) -> str:
         return reverse("voice:desk", query=query)
 
     return [
         DashboardFigure(_("待受理诉求"), n["waiting"], reverse("voice:pile"), _("今天新增 %(n)s") % {"n": n["new"]}),
-        DashboardFigure(_("在办事项"), n["running"], link(state="running"), _("本周到期 %(n)s") % {"n": n["week"]}),
+        DashboardFigure(
+            _("在办事项"), n["running"], build_matter_list_url(state="running"), _("本周到期 %(n)s") % {"n": n["week"]}
+        ),
         DashboardFigure(
             _("逾期事项"),
             n["late"],
-            link(state="late"),
+            build_matter_list_url(state="late"),
             ngettext("最长 %(n)s 天", "最长 %(n)s 天", longest) % {"n": longest} if longest else "",
             warm=True,
         ),
-        DashboardFigure(_("待回访事项"), n["judging"], link(state="judging"), _("已办结 %(n)s") % {"n": n["done"]}),
         DashboardFigure(
-            _("本月已解决"), n["solved"], link(state="solved", closed_from=today.replace(day=1)), _("居民确认")
+            _("待回访事项"), n["judging"], build_matter_list_url(state="judging"), _("已办结 %(n)s") % {"n": n["done"]}
+        ),
+        DashboardFigure(
+            _("本月已解决"),
+            n["solved"],
+            build_matter_list_url(state="solved", closed_from=today.replace(day=1)),
+            _("居民确认"),
         ),
     ]

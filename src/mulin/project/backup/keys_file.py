@@ -128,7 +128,7 @@ def read_keys_file(path: Path, identity: pyrage.x25519.Identity | None, out: IO[
     except zlib.error as error:
         raise broken from error
     try:
-        unsqueezed.end()
+        unsqueezed.finish_stream()
     except Unusable as cut:
         raise broken from cut
     out.seek(0)

@@ -168,7 +168,7 @@ def _read_sealed_rows(found: OpenedBackup, keys: KeysFile) -> Iterator[tuple[lis
         with create_private_file(plain / "sealed") as out:
             unsqueezed = GunzipWriter(out)
             read_backup_part(found.get_part_path("sealed"), unsqueezed, found.identity)
-            unsqueezed.end()
+            unsqueezed.finish_stream()
         with (plain / "sealed").open("rb") as lines:
             yield from encryption.decrypt_sealed_rows(lines, keys.keys, found.manifest)
 
@@ -204,7 +204,7 @@ def _restore_sqlite(found: OpenedBackup, keys: KeysFile) -> None:
     with create_private_file(target) as out:
         unsqueezed = GunzipWriter(out)
         read_backup_part(found.get_part_path("data"), unsqueezed, found.identity)
-        unsqueezed.end()
+        unsqueezed.finish_stream()
     try:
         with closing(sqlite3.connect(target)) as plain:
             said = plain.execute("PRAGMA integrity_check").fetchone()[0]

@@ -27,7 +27,7 @@ def run_backup_job(work: JobRun) -> None:
     """Create and copy the nightly backup set; a retry after a kill discards the partial set."""
     try:
         plan = status.read_backup_settings()
-        with work.held():
+        with work.keep_lease_alive():
             made = creation.create_backup_set(
                 BackupFolder(plan.root), plan.rule, now=work.now(), recipient=plan.recipient
             )
@@ -55,7 +55,7 @@ def run_drill_job(work: JobRun) -> None:
             and peer_checks.is_server_running(elsewhere)
         ):
             raise ForAnotherServer
-        with work.held():
+        with work.keep_lease_alive():
             if elsewhere:  # the newest set lies on a machine that is away, so it protects nobody
                 made = creation.create_backup_set(
                     BackupFolder(plan.root), plan.rule, now=work.now(), recipient=plan.recipient

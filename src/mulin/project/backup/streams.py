@@ -74,7 +74,7 @@ class GunzipWriter:
     def flush(self) -> None:
         self.out.flush()
 
-    def end(self) -> None:
+    def finish_stream(self) -> None:
         """Write out the remaining data and require the gzip stream to be complete.
 
         Raises

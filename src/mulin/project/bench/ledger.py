@@ -249,21 +249,21 @@ def _build_orm_poster(url: str, *, hot: bool) -> Any:
     _connect_django(url)
     from django.db import models, transaction  # noqa: PLC0415
 
-    def table(name: str, **columns: Any) -> Any:
+    def define_unmanaged_model(name: str, **columns: Any) -> Any:
         meta = type("Meta", (), {"app_label": "peer", "db_table": f"peer_{name}", "managed": False})
         return type(name.title(), (models.Model,), {"__module__": __name__, "Meta": meta, **columns})
 
     integer = models.BigIntegerField
-    account = table("account", id=models.BigAutoField(primary_key=True), posted=integer())
-    transfer = table(
+    account = define_unmanaged_model("account", id=models.BigAutoField(primary_key=True), posted=integer())
+    transfer = define_unmanaged_model(
         "transfer", id=models.BigAutoField(primary_key=True), key=models.TextField(unique=True), minutes=integer()
     )
-    leg = table(
+    leg = define_unmanaged_model(
         "leg", id=models.BigAutoField(primary_key=True), minutes=integer(), after=integer(),
         transfer=models.ForeignKey(transfer, models.PROTECT), account=models.ForeignKey(account, models.PROTECT),
     )  # fmt: skip
 
-    def post(key: str) -> int:
+    def post_transfer_with_orm(key: str) -> int:
         wanted = _build_transfer(key, POOL if hot else None)
         with transaction.atomic():
             if transfer.objects.filter(key=key).exists():
@@ -280,20 +280,20 @@ def _build_orm_poster(url: str, *, hot: bool) -> Any:
             )
         return 1
 
-    return post
+    return post_transfer_with_orm
 
 
 def _build_sql_function_poster(url: str) -> Any:
     """Return a function that posts a transfer through Django with the SQL function that pgbench calls."""
     connection = _connect_django(url)
 
-    def post(key: str) -> int:
+    def post_transfer_with_sql(key: str) -> int:
         wanted = _build_transfer(key)
         with connection.cursor() as cursor:
             cursor.execute("SELECT func_post(%s, %s, %s, %s)", [key, wanted.src, wanted.dst, wanted.minutes])
         return 1
 
-    return post
+    return post_transfer_with_sql
 
 
 def _build_poster(mode: str, where: str) -> Any:
@@ -310,13 +310,13 @@ def _build_poster(mode: str, where: str) -> Any:
     else:
         store, queue = ledger.PostgresStore(_connect_django(where).connection, POLICIES), None
 
-    def post(key: str) -> int:
+    def post_transfer_batch(key: str) -> int:
         commands = [_build_transfer(f"{key}-{n}" if size > 1 else key, src) for n in range(size)]
         with queue.turn() if queue else nullcontext():
             results = ledger.post(store, commands)
         return sum(isinstance(result, ledger.Posted | ledger.Exists) for result in results)
 
-    return post
+    return post_transfer_batch
 
 
 def _get_writer_cpu_seconds(mode: str) -> float:

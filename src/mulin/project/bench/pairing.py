@@ -137,17 +137,19 @@ def _bench_matching(
     kept: list[tuple[pairing.Plan, pairing.Certificate]] = []
     objectives: dict[str, int] = {}
 
-    def ours() -> None:
+    def run_mulin_solver() -> None:
         plan = pairing.solve(replace(problem))
         kept[:] = [(plan, pairing.verify(problem, plan))]
 
-    def scipy() -> None:
+    def run_scipy_solver() -> None:
         objectives["scipy"] = bare()
 
-    def ortools() -> None:
+    def run_ortools_solver() -> None:
         objectives["ortools"] = _solve_with_ortools(problem)
 
-    contestants = {"ours": ours, "scipy": scipy} | ({"ortools": ortools} if is_peer_installed("ortools") else {})
+    contestants = {"ours": run_mulin_solver, "scipy": run_scipy_solver} | (
+        {"ortools": run_ortools_solver} if is_peer_installed("ortools") else {}
+    )
     timing = time_interleaved(rounds, **contestants)
     plan, proof = kept[0]
     mine, base = timing["ours"].cpu_s, timing["scipy"].cpu_s

@@ -107,11 +107,11 @@ def _bench_nearest_facility(cost: reach.Costs, shops: dict[str, reach.Snap], rou
     nodes = _list_facility_junctions(cost, shops)
     graph = csr_array(cost.goal_graph)
 
-    def bare() -> None:
+    def run_plain_dijkstra() -> None:
         for sources in nodes:
             dijkstra(graph, indices=sources, min_only=True, limit=LIMIT_S * 1000.0)
 
-    times = time_interleaved(rounds, ours=lambda: reach.nearest(cost, shops, LIMIT_S), bare=bare)
+    times = time_interleaved(rounds, ours=lambda: reach.nearest(cost, shops, LIMIT_S), bare=run_plain_dijkstra)
     ours, floor = times["ours"], times["bare"]
     yield Figure("nearest.ms", ours.wall_s * 1000, "ms", rounds, note="ten needs, every junction, 800 m")
     note = f"bare scipy calls {floor.wall_s * 1000:.1f} ms"
@@ -146,19 +146,19 @@ def _compare_with_pandana(cost: reach.Costs, shops: dict[str, reach.Snap], round
         for need, nodes in zip(shops, _list_facility_junctions(cost, shops), strict=True):
             peer.set_pois(need, 800, 5, pandas.Series(xy[nodes, 0]), pandas.Series(xy[nodes, 1]))
 
-        def query(count: int) -> list[Any]:
+        def query_nearest_pois(count: int) -> list[Any]:
             return [peer.nearest_pois(800, need, num_pois=count) for need in shops]
 
         times = time_interleaved(
             rounds,
             ours=lambda: reach.nearest(cost, shops, LIMIT_S),
-            peer=lambda: query(1),
+            peer=lambda: query_nearest_pois(1),
             five=lambda: [reach.several(cost, points, 5, LIMIT_S) for points in shops.values()],
-            peer_five=lambda: query(5),
+            peer_five=lambda: query_nearest_pois(5),
         )
         answer = reach.nearest(cost, shops, LIMIT_S)
         off = 0.0
-        for column, ms in zip(query(1), answer.time_ms, strict=True):
+        for column, ms in zip(query_nearest_pois(1), answer.time_ms, strict=True):
             metres = column[1].to_numpy()
             inside = (metres < 799) & (ms < reach.UNREACHED)
             off = max(off, float(np.abs(metres - ms / 1000)[inside].max()))
@@ -247,13 +247,13 @@ def _bench_osm_reading(path: Path, rounds: int) -> Iterator[Figure]:
     contestants: dict[str, Callable[[], object]] = {"ours": lambda: reach.build(reach.read_osm(path))}
     if is_peer_installed("pyrosm"):
 
-        def peer() -> object:
+        def read_with_pyrosm() -> object:
             with warnings.catch_warnings():
                 warnings.simplefilter("ignore")
                 return importlib.import_module("pyrosm").OSM(str(path)).get_network("walking", nodes=True)
 
-        peer()  # its imports are not its work
-        contestants["peer"] = peer
+        read_with_pyrosm()  # its imports are not its work
+        contestants["peer"] = read_with_pyrosm
     times = time_interleaved(rounds, **contestants)
     ours = times["ours"]
     yield Figure("pbf.s", ours.wall_s, "s", rounds, note=f"{path.name}: read, marked, contracted")

@@ -46,7 +46,7 @@ def compute_next_weekday(weekday: str, after: date) -> date:
 def fill_placeholders(text: str, published: date) -> str:
     """Fill dates and reference numbers into an article, dropping lines about stories that were not seeded."""
 
-    def fill(found: re.Match[str]) -> str:
+    def resolve_placeholder(found: re.Match[str]) -> str:
         said = found[1]
         if said.startswith("#"):
             return get_story_number(said[1:])
@@ -56,7 +56,7 @@ def fill_placeholders(text: str, published: date) -> str:
         last = published - timedelta(days=1)
         return f"{last - timedelta(days=int(said) - 1)} 到 {last}"
 
-    lines = (PLACEHOLDER.sub(fill, line) for line in text.strip().splitlines())
+    lines = (PLACEHOLDER.sub(resolve_placeholder, line) for line in text.strip().splitlines())
     return "\n".join(line for line in lines if not line.endswith("】"))
 
 

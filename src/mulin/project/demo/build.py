@@ -153,10 +153,10 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
         stage.done += units.seed_category_routes(ground, groups, by=stage.cast.get_office_member(0), now=start)
         length = timedelta(days=366)
 
-        def nightly(night: datetime) -> None:
+        def report_month_progress(night: datetime) -> None:
             progress(f"{night:%Y-%m}", 12 + int(80 * ((night - start) / length)))
 
-        year.seed_demo_year(stage, chosen, progress=nightly)
+        year.seed_demo_year(stage, chosen, progress=report_month_progress)
         built = DemoInfo(options.today, options.seed, sum(len(home) for home in households), stage.done)
         now = start_of_day(options.today) + year.MORNING
         personal_details.seed_resident_details(stage, seed=options.seed, now=now)

@@ -36,7 +36,7 @@ class FacilitySchedule:
         self.stage, self.town, self.communities = stage, stage.ground.town, communities
         self.days: list[tuple[int, Act]] = []
 
-    def plan(self) -> list[tuple[int, Act]]:
+    def list_scheduled_actions(self) -> list[tuple[int, Act]]:
         """Return all facility events as (day, action) pairs in date order."""
         data = tomllib.loads(DATA.read_text(encoding="utf-8"))
         for code in sorted(self.communities):
@@ -85,14 +85,14 @@ class FacilitySchedule:
     def _schedule_errands(self, code: str, wanted: list[dict[str, Any]]) -> None:
         by, path = self.stage.cast.get_worker(code, 0), self.stage.ground.communities[code].path
 
-        def list_them(now: datetime) -> None:
+        def add_station_errands(now: datetime) -> None:
             for station in Facility.objects.filter(need="service", place_path=path):
                 for raw in wanted:
                     texts = {name: "\n".join(raw[name]) for name in ("papers", "papers_en")}
                     names = {name: raw[name] for name in ("name", "name_en")}
                     errands.add_errand(facility=station, by=by, now=now, **names, **texts)
 
-        self.days.append((FIRST_WEEK, list_them))
+        self.days.append((FIRST_WEEK, add_station_errands))
 
     def _seed_canteen_siting(self, now: datetime) -> None:
         """Request, compute and publish a siting study for one more canteen for residents over sixty."""
@@ -161,7 +161,7 @@ def _add_home_service(raw: dict[str, Any], now: datetime, **where: Any) -> None:
 
 def seed_facility_events(stage: DemoContext, communities: set[str]) -> Iterator[datetime]:
     """Run the scheduled facility events in order, one after another from 10:00 on their days."""
-    for minute, (day, act) in enumerate(FacilitySchedule(stage, communities).plan()):
+    for minute, (day, act) in enumerate(FacilitySchedule(stage, communities).list_scheduled_actions()):
         # The running index is added as minutes, so events of the same day keep their order.
         now = start_of_day(get_demo_date(stage.today, day)) + timedelta(hours=10, minutes=minute)
         yield now

@@ -154,7 +154,7 @@ class DiarySeeder:
         )
         by = self.stage.cast.get_unit_responder(company, 0)
 
-        def accept(then: datetime) -> None:
+        def accept_as_property_company(then: datetime) -> None:
             unit_actions.accept_matter(number=number, by=by, now=then, text="收到，先派人去看。")
 
-        self._schedule_action(now + timedelta(minutes=50), accept)
+        self._schedule_action(now + timedelta(minutes=50), accept_as_property_company)

@@ -162,20 +162,20 @@ def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
     )
     how: dict[str, Any] = {"number": row.thread.number, "by": by}
 
-    def hang(*kinds: str) -> None:
+    def post_notices(*kinds: str) -> None:
         for kind in kinds:
             scheduling.post_election_notices(kind=kind, on=to_local_date(now), where="村务公开栏", now=now, **how)
 
-    hang("day")
+    post_notices("day")
     yield (now := now + timedelta(days=10))
     forgotten, everybody = people[-1], list(list_adult_residents(place.path, stage.today).order_by("pk"))
     voters.register_voters(people=[one for one in everybody if one != forgotten], ground="hukou", now=now, **how)
-    hang("list")
+    post_notices("list")
     yield (now := now + timedelta(days=2))
     voters.object_to_voter_list(person=forgotten, text="我在城里做工，户口还在村里，名单上没有我。", now=now, **how)
     voters.rule_on_list_objection(order=1, upheld=True, text="户籍在本村，本人表示参加，补进名单。", now=now, **how)
     voters.register_voters(people=[forgotten], ground="away", now=now, **how)
-    hang("rulings", "list")
+    post_notices("rulings", "list")
     yield (now := starts_at - timedelta(days=6))
     with write_to_register(by=by, now=now):
         _nominate_candidates(stage, row, people, VILLAGE_CANDIDATES, {**how, "now": now})
@@ -190,7 +190,7 @@ def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
         )
     for oldest in row.voters.order_by("person__birth_year", "pk")[:4]:
         voters.assign_mobile_box(voter=oldest.uuid, box=4, now=now, **how)
-    hang("candidates", "proxies", "voting")
+    post_notices("candidates", "proxies", "voting")
     ballot_boxes.record_ballots_printed(printed=len(line) + SPARE_BALLOTS, now=now, **how)
     stage.done += 24
     yield from _seed_election_day(stage, row, people[:12], how)

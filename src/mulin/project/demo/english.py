@@ -72,15 +72,15 @@ def add_subtitles(page: str) -> str:
     def join_phrases(found: re.Match[str]) -> str:
         return english.get(MARKUP.sub("", found[0]), found[0])
 
-    def shorten(found: re.Match[str]) -> str:
+    def translate_truncated_text(found: re.Match[str]) -> str:
         whole = next((en for zh, en in load_subtitles().items() if zh.startswith(unescape(found[1]))), "")
         return escape(Truncator(whole).words(len(found[1]) // 2, truncate="…")) or found[0]
 
-    def translate(text: str) -> str:
-        return pattern.sub(lambda found: english[found[0]], SHORTENED.sub(shorten, text))
+    def translate_text_node(text: str) -> str:
+        return pattern.sub(lambda found: english[found[0]], SHORTENED.sub(translate_truncated_text, text))
 
     parts = MARKUP.split(PHRASES.sub(join_phrases, page))
-    parts[::2] = [translate(text) if CHINESE.search(text) else text for text in parts[::2]]
+    parts[::2] = [translate_text_node(text) if CHINESE.search(text) else text for text in parts[::2]]
     return "".join(parts)
 
 

@@ -46,10 +46,13 @@ class DemoPlaces:
 def format_geojson_polygon(ring: Ring) -> str:
     """Format an outline as a GeoJSON polygon with coordinates exact to seven decimals."""
 
-    def degrees(value: int) -> float:
+    def e7_to_degrees(value: int) -> float:
         return float(f"{value // 10**7}.{value % 10**7:07d}")
 
-    points = [[degrees(compute_longitude_e7(spot)), degrees(compute_latitude_e7(spot))] for spot in (*ring, ring[0])]
+    points = [
+        [e7_to_degrees(compute_longitude_e7(spot)), e7_to_degrees(compute_latitude_e7(spot))]
+        for spot in (*ring, ring[0])
+    ]
     return json.dumps({"type": "Polygon", "coordinates": [points]}, separators=(",", ":"))
 
 

@@ -54,7 +54,7 @@ def enqueue_latest_issue(port: int) -> None:
 
 
 def _print_latest_issue(work: JobRun) -> None:
-    with work.held():
+    with work.keep_lease_alive():
         print_quarterly_issues(f"http://127.0.0.1:{work.facts['port']}", 1)
 
 

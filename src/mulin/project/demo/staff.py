@@ -92,22 +92,22 @@ def create_demo_staff(ground: DemoPlaces, groups: dict[str, Group], *, now: date
     cast = DemoStaff(groups=groups)
     street = ground.street
 
-    def open_staff(username: str, name: str, role: str, place: Place) -> None:
+    def create_login_with_role(username: str, name: str, role: str, place: Place) -> None:
         by = cast.viewers.get(STEWARD, SYSTEM)
         login = create_staff_login(username=username, display_name=name, place=place, by=by, now=now)
         grant_role(login, role=role, place=place, by=by, now=now)
         cast.viewers[username] = build_login_viewer(login, today=to_local_date(now))
 
-    open_staff(STEWARD, "管家老齐", "steward", street)
+    create_login_with_role(STEWARD, "管家老齐", "steward", street)
     for username, name in zip(OFFICE_LOGINS, OFFICE_NAMES, strict=True):
-        open_staff(username, name, "office", street)
-    open_staff(CALLBACK, "回访员知音", "callback", street)
-    open_staff(DEPUTY, "代表安民", "deputy", street)
+        create_login_with_role(username, name, "office", street)
+    create_login_with_role(CALLBACK, "回访员知音", "callback", street)
+    create_login_with_role(DEPUTY, "代表安民", "deputy", street)
     for code, names in WORKERS.items():
         place, low = ground.communities[code], code.lower()
-        open_staff(f"{low}-secretary", names[0], "secretary", place)
+        create_login_with_role(f"{low}-secretary", names[0], "secretary", place)
         for username, name in zip((f"{low}-worker", f"{low}-worker2"), names[1:], strict=False):
-            open_staff(username, name, "worker", place)
+            create_login_with_role(username, name, "worker", place)
     for key, group in groups.items():
         if key == OFFICE or group.kind == GroupKind.COMMITTEE:
             continue

@@ -47,7 +47,7 @@ def decrypt_token(street: Street) -> str:
 
 def _build_poll_request(street: Street, now: datetime) -> PollRequest:
     queued = street.deliveries.filter(state=OfferState.QUEUED, card__street__removed_at=None).order_by("pk")
-    months = [month.text for month in Period.ending_now(now, TREND_MONTHS).months]
+    months = [month.text for month in Period.ending_this_month(now, TREND_MONTHS).months]
     cards = dict(queued.values_list("pk", "card__file")[:MAX_CARDS_PER_POLL])
     return PollRequest(street.address, decrypt_token(street), months, street.head_seq, cards)
 
@@ -131,7 +131,7 @@ def _run_poll_job(work: JobRun) -> None:
     while settings.MULIN_DISTRICT and (
         some := list(streets.filter(pk__gt=work.cursor.get("after", 0))[:CONCURRENT_POLLS])
     ):
-        with work.held():
+        with work.keep_lease_alive():
             poll_streets(some, work.now())
         with work.step(done=work.job.done + len(some), size=streets.count(), after=some[-1].pk):
             pass

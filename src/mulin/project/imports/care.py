@@ -114,11 +114,11 @@ class _CareImport(ABC):
 
     def _plan_care_row(self, row: ImportRow) -> str:
         if not row.text(ENDED):
-            return self._take(row)
+            return self._validate_and_queue_row(row)
         for code in row.faults.keys() - {one.code for one in PEOPLE}:  # only the person's identity matters now
             del row.faults[code]
         person = self._find_row_resident(row)
-        if person is None or not self._is_current(person):
+        if person is None or not self._has_active_record(person):
             return "same"
         if Pair.objects.filter(**{self.pair_side: person}, state__in=OPEN).exists():
             raise Wrong("name", _("这一位还结着对。请在“帮扶”里办，好让另一方有人接着管。"))
@@ -159,11 +159,11 @@ class _CareImport(ABC):
         return [person.pk for person in (*self._ending, *(person for person, _said in self._rows))]
 
     @abstractmethod
-    def _is_current(self, person: Person) -> bool:
+    def _has_active_record(self, person: Person) -> bool:
         """Return whether a person has a current helper record or assessment that could be ended."""
 
     @abstractmethod
-    def _take(self, row: ImportRow) -> str:
+    def _validate_and_queue_row(self, row: ImportRow) -> str:
         """Validate one row and queue it for writing; return its outcome for the preview."""
 
 
@@ -186,10 +186,10 @@ class HelpersImport(_CareImport):
         super().__init__(by=by, now=now, community=community)
         self._helpers = {row.person_id: row for row in Helper.objects.filter(left_at=None)}
 
-    def _is_current(self, person: Person) -> bool:
+    def _has_active_record(self, person: Person) -> bool:
         return person.pk in self._helpers
 
-    def _take(self, row: ImportRow) -> str:
+    def _validate_and_queue_row(self, row: ImportRow) -> str:
         person = row.parse_field("name", None, self._find_row_resident, row)
         kind = row.parse_field("kind", "", self._words["kind"].parse_choice, row.text("kind") or "volunteer")
         capacity = row.parse_field("capacity", 1, self._words["capacity"].parse_choice, row.text("capacity") or "1")
@@ -234,10 +234,10 @@ class CareNeedsImport(_CareImport):
         columns = ("person", "needs", "risk", "every", "tips", "slots", "expires_on")
         self._standing = {person: facts for person, *facts in standing.values_list(*columns)}
 
-    def _is_current(self, person: Person) -> bool:
+    def _has_active_record(self, person: Person) -> bool:
         return person.pk in self._standing
 
-    def _take(self, row: ImportRow) -> str:
+    def _validate_and_queue_row(self, row: ImportRow) -> str:
         person = row.parse_field("name", None, self._find_row_resident, row)
         risk = row.parse_field("risk", 1, self._words["risk"].parse_choice, row.text("risk"))
         every = row.parse_field("every", 7, self._words["every"].parse_choice, row.text("every"))

@@ -115,7 +115,7 @@ class ContractsImport(CollectiveImport):
             rise_fen=rise_fen,
         )
 
-    def take(self, row: ImportRow, books: Books) -> str:
+    def validate_and_queue_row(self, row: ImportRow, books: Books) -> str:
         """Validate one contract row and queue it for writing; return its outcome."""
         if books not in self.lists:
             self.lists[books] = assets.AssetIndex(books), contracts.ContractValidator(books, self.today)

@@ -264,7 +264,7 @@ class AssetsImport(CollectiveImport):
         self.seen.add(mark)
         return known
 
-    def take(self, row: ImportRow, books: Books) -> str:
+    def validate_and_queue_row(self, row: ImportRow, books: Books) -> str:
         """Validate one asset row and queue it for writing; return its outcome."""
         known = self._find_stored_asset(row, books)
         said = {

@@ -88,8 +88,8 @@ class CollectiveImport:
     def _plan_row_with_owner(self, row: ImportRow) -> str:
         books = self.owners.get_owner_books(row.text("owner"))
         row.values["owner"] = books.group.title
-        return self.take(row, books)
+        return self.validate_and_queue_row(row, books)
 
-    def take(self, row: ImportRow, books: Books) -> str:
+    def validate_and_queue_row(self, row: ImportRow, books: Books) -> str:
         """Validate one row against a collective's accounts; return its outcome."""
         raise NotImplementedError

@@ -215,7 +215,7 @@ class StakesImport(CollectiveImport):
             account="" if kind else row.parse_field("account", "", members.parse_bank_account, row.text("account")),
         )
 
-    def take(self, row: ImportRow, books: Books) -> str:
+    def validate_and_queue_row(self, row: ImportRow, books: Books) -> str:
         """Validate one member row and queue it for writing; return its outcome."""
         stake = self._build_stake(row, books)
         if row.faults:

@@ -51,7 +51,7 @@ def plan_missing_homes(draft: ImportDraft) -> None:
         said = _("%(place)s还没有楼栋。请社区书记或街道办来导入这份名单，楼栋会照住址一起建好。")
         draft.add_note(said % {"place": draft.community.title})
     for community, homes in _collect_unregistered_homes(draft, atlas).items():
-        _CommunityPlanner(draft, atlas, community, homes).plan()
+        _CommunityPlanner(draft, atlas, community, homes).plan_new_places()
 
 
 def _may_create_places(draft: ImportDraft, community: Place) -> bool:
@@ -151,7 +151,7 @@ class _CommunityPlanner:
                 estate = self._estates.get(atlas.get_parent_path(one.path), "")
                 self._buildings[estate, one.code] = self._buildings[estate, one.name_key] = one.name
 
-    def plan(self) -> None:
+    def plan_new_places(self) -> None:
         """Ask about the community's new estates and buildings, and apply the answers to the rows."""
         self._unify_estate_names()
         self._ask_about_missing_estates()

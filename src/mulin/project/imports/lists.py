@@ -244,7 +244,7 @@ def import_list(
         list(Place.objects.select_for_update(no_key=True).filter(kind=PlaceKind.STREET))
         job = kind.make(by=by, now=now, community=community)
         if whole is not None and isinstance(job, PeopleImport | VoicesImport):
-            job.survey(whole, mapped)
+            job.scan_whole_list(whole, mapped)
         bad = {one.line for one in wrong}
         good = replace(sheet, lines=tuple(line for line in sheet.lines if line.number not in bad)) if bad else sheet
         plan = job.check(good, mapped, progress)

@@ -134,7 +134,7 @@ class PeopleImport:
         self._foreign_numbers: set[str] = set()
         self._grids = GridAssignments()
 
-    def survey(self, sheet: Sheet, mapped: Mapped) -> None:
+    def scan_whole_list(self, sheet: Sheet, mapped: Mapped) -> None:
         """Scan the whole list before its batches are validated, in order to tell namesakes apart."""
         self._others = self._reader.scan_whole_list(sheet, mapped)
 
@@ -142,7 +142,7 @@ class PeopleImport:
         """Validate every row and return the import plan, with all problems found."""
         self._rows, self._taken, self._leaving, self._undated = [], set(), {}, 0
         if self._others is None:
-            self.survey(sheet, mapped)
+            self.scan_whole_list(sheet, mapped)
         # The index of residents is large: it lives for the check only, so that writing can use its memory.
         further = StoredDetails(sheet, by=self._by, now=self._now)
         numbered = {key for keys in further.holders.values() for key in keys}

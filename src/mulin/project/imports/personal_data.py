@@ -73,7 +73,7 @@ def _erase_uploads_naming_person(person: Person, by: Viewer, now: datetime) -> E
 
 
 def _run_drop_uploads_job(work: JobRun) -> None:
-    with work.held():
+    with work.keep_lease_alive():
         _delete_uploads(
             [row for row in list_pending_uploads() if datetime.fromisoformat(row.at) <= work.job.asked_at], work.now()
         )

@@ -155,7 +155,7 @@ class VoicesImport:
         self._unread: list[int] = []  # lines whose deadline cannot be read
         self._changed: list[int] = []  # lines that came in before, with another deadline or without secrecy
 
-    def survey(self, sheet: Sheet, mapped: Mapped) -> None:
+    def scan_whole_list(self, sheet: Sheet, mapped: Mapped) -> None:
         """Scan the whole list before its batches are validated, for rounded ticket numbers and the clock format."""
         self._whole, self._rounded = sheet, find_rounded_ticket_lines(sheet, mapped)
         self._twenty_four = _has_24_hour_clock(sheet, mapped)
@@ -163,7 +163,7 @@ class VoicesImport:
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate a list or one batch of it, and return the import plan with all problems found."""
         if self._whole is None:
-            self.survey(sheet, mapped)
+            self.scan_whole_list(sheet, mapped)
         self._rows, self._seen = [], defaultdict(list)
         self._alike = _collect_earlier_identical_rows(self._whole or sheet, sheet, mapped)
         self._still_waiting, self._unread, self._changed = [], [], []

@@ -107,7 +107,7 @@ def run_work_command(args: argparse.Namespace) -> int:
 
     shared_cache.listen_for_drops()
     presence = WorkerPresence()
-    if conflict := presence.join():
+    if conflict := presence.join_servers():
         sys.stderr.write(f"{conflict}\n")
         return supervisor.STOP_ALL if args.of else 2
     stop = worker.install_stop_handlers()

@@ -132,7 +132,7 @@ class WorkerPresence:
         self.token = 0
         self.held_by: object = None
 
-    def join(self) -> str:
+    def join_servers(self) -> str:
         """Announce this server, or return the conflict that prevents it; of two starting at once, one wins."""
         with servers.hold_cross_server_lock(servers.JOINING):
             conflict = find_server_conflict()

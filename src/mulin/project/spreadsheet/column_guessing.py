@@ -65,7 +65,7 @@ class SheetHeadings:
         ]
         return plain if len(plain) == 1 else columns
 
-    def _find_by_name(self, field: ImportField, names: Sequence[str], taken: Collection[int]) -> list[int]:
+    def _find_columns_by_heading(self, field: ImportField, names: Sequence[str], taken: Collection[int]) -> list[int]:
         for wanted in [names] if field.alone else [(name,) for name in names]:
             if columns := [index for index in self.find_columns_named(field, wanted) if index not in taken]:
                 return self._prefer_unqualified_heading(columns)
@@ -96,13 +96,13 @@ class SheetHeadings:
                     column for column in self.find_personal_columns(field, found["name"][0]) if column not in taken
                 ]
             else:
-                columns = self._find_by_name(field, field.keys, taken)
+                columns = self._find_columns_by_heading(field, field.keys, taken)
             if columns := self._find_subject_columns(columns) if field.person else columns:
                 found[field.code] = columns
                 taken.update(columns)
         for field in fields:
             absent = field.code not in found and field.instead not in found
-            if absent and (columns := self._find_by_name(field, field.last_resort, taken)):
+            if absent and (columns := self._find_columns_by_heading(field, field.last_resort, taken)):
                 found[field.code] = columns
                 taken.update(columns)
         return {field.code: found[field.code] for field in fields if field.code in found}

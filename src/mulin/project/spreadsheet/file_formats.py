@@ -103,7 +103,7 @@ def _open_zip_workbook(data: bytes, most_unpacked: int) -> list[SheetSource]:
         raise BadTable(_("这是演示文稿，不是表格。只收 Excel 表格（XLSX、XLS）和 CSV。"))
     if not any(name.startswith("xl/") for name in names):
         raise BadTable(_("这是压缩包。请先解开，再上传里面的表格。"))
-    return XlsxReader(data, most_unpacked).parts()
+    return XlsxReader(data, most_unpacked).list_worksheets()
 
 
 def _open_legacy_workbook(data: bytes) -> list[SheetSource]:

@@ -57,7 +57,7 @@ class XlsxReader:
                 while element.getprevious() is not None:
                     del element.getparent()[0]
 
-    def parts(self) -> list[SheetSource]:
+    def list_worksheets(self) -> list[SheetSource]:
         """Return the workbook's worksheets, in order."""
         targets = {
             one.get("Id"): one.get("Target")

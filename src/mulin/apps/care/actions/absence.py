@@ -73,7 +73,7 @@ def _shorten_stand_in(cover: Pair, first: date, last: date, now: datetime) -> No
         cover.next_due = cover.next_due and max(cover.next_due, first)
         cover.save(update_fields=["first_on", "last_on", "next_due"])
         for visit in cover.visits.filter(state=Visit.State.PLANNED, starts_at__gt=now):
-            if not cover.includes(to_local_date(visit.starts_at)):
+            if not cover.covers_day(to_local_date(visit.starts_at)):
                 visits.cancel_visit(visit=visit, by=SYSTEM, now=now)
         if cover.began_at:
             notices.withdraw_pending_notices([cover], now)

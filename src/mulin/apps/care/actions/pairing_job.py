@@ -48,14 +48,14 @@ def run_pairing_job(work: JobRun) -> None:
     if Run.objects.filter(uuid=name).exists():  # the worker was killed behind its last step
         return
 
-    def alive(done: int, size: int) -> None:
+    def report_progress(done: int, size: int) -> None:
         if done % HEARTBEAT_INTERVAL == 0:
             with work.step(done=done, size=size):
                 pass
 
     with work.step(size=0):
         pass
-    found = compute_pairing_proposal(path, work.now(), alive=alive)
+    found = compute_pairing_proposal(path, work.now(), alive=report_progress)
     with work.step(done=work.job.size):
         store_pairing_run(path=path, found=found, by=by, now=work.now(), name=name)
 

@@ -46,7 +46,7 @@ def plan_visit(*, pair: Pair, starts_at: datetime, minutes: int, service: str, b
         require(now < starts_at <= now + AHEAD, _("走访要事先约好：时间要在以后，三个月以内。"))
         require(SHORTEST <= ends_at - starts_at <= LONGEST, _("一次走访在十分钟到八小时之间。"))
         require(service in NEEDS, _("请选去做什么。"))
-        require(row.includes(to_local_date(starts_at)), _("那一天不在替班的日子里。"))
+        require(row.covers_day(to_local_date(starts_at)), _("那一天不在替班的日子里。"))
         availability.require_helpers_available([availability.BusyPeriod(row.helper.person_id, starts_at, ends_at)])
         visit = Visit.objects.create(
             pair=row,

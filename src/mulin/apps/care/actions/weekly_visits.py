@@ -75,7 +75,7 @@ def plan_weekly_visits(*, agreed: Sequence[AgreedVisit], by: Viewer, now: dateti
         require_permission_at(by, CARE_PERMISSION, one.pair.person.place_path)
         require(now < one.starts_at <= now + AHEAD, _("走访要事先约好：时间要在以后，三个月以内。"))
         require(one.service in NEEDS, _("请选去做什么。"))
-        require(one.pair.includes(to_local_date(one.starts_at)), _("那一天不在替班的日子里。"))
+        require(one.pair.covers_day(to_local_date(one.starts_at)), _("那一天不在替班的日子里。"))
     with transaction.atomic():
         held = Pair.objects.select_for_update().filter(pk__in=[one.pair.pk for one in agreed]).order_by("pk")
         going = {key for key, state in held.values_list("pk", "state") if state == Pair.State.ACTIVE}

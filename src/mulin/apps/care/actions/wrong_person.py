@@ -88,7 +88,7 @@ def _get_or_create_pair(row: Visit, helper: Person, person: Person, now: datetim
     theirs = Pair.objects.filter(helper__person=helper, person=person, began_at__isnull=False)
     found = theirs.order_by("state", "-pk").first()  # an active one first
     if row.state == State.PLANNED:
-        require(found and found.state == Pair.State.ACTIVE and found.includes(day), _("这一对现在没有在结对。"))
+        require(found and found.state == Pair.State.ACTIVE and found.covers_day(day), _("这一对现在没有在结对。"))
     if found is not None:
         return found
     helps = Helper.objects.filter(person=helper).first()

@@ -80,7 +80,7 @@ def choose_stand_in(request: Request, uuid: UUID) -> HttpResponse:
         return redirect("care:pair", asked.uuid)
     free = list_stand_in_candidates(pair, now) if pair.helper.away_until else []
 
-    def ask(form: StandInForm) -> str:
+    def propose_chosen_helper(form: StandInForm) -> str:
         helper = next((one.helper for one in free if str(one.helper.uuid) == form.cleaned_data["helper"]), None)
         if helper is None:
             raise Refusal(_("这一位现在不能替班：户数满了、培训到期、也请了假，或者和这一户不合适。"))
@@ -91,7 +91,7 @@ def choose_stand_in(request: Request, uuid: UUID) -> HttpResponse:
     choices = [(str(one.helper.uuid), _describe_candidate(one)) for one in free[:ROWS]]
     action = Action(
         _("安排替班"),
-        ask,
+        propose_chosen_helper,
         partial(StandInForm, choices=choices, offers_extra=any(one.full for one in free[:ROWS])),
         note=note if pair.helper.away_until else _("这一对的帮扶人没有请假，不用替班。"),
         success=_("已保存。下一步：征求双方意见。"),

@@ -42,11 +42,11 @@ def build_row_access_logger(
 ) -> Callable[[list[Row]], list[Row]]:
     """Return a `Listing.prepare` callback that logs access to the person in each row shown."""
 
-    def prepare(rows: list[Row]) -> list[Row]:
+    def log_row_access(rows: list[Row]) -> list[Row]:
         log_care_access(map(person_of, rows), viewer, field, purpose)
         return rows
 
-    return prepare
+    return log_row_access
 
 
 def build_phone_cell(person: Person) -> Cell:

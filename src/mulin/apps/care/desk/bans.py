@@ -41,13 +41,13 @@ def ban_existing_pair(request: Request, uuid: UUID) -> HttpResponse:
     pair = gate.get_visible_or_404(Pair.objects.select_related("person", "helper__person"), viewer, "read", uuid=uuid)
     gate.require_permission(viewer, CARE_PERMISSION, pair)
 
-    def keep_apart(form: BanForm) -> str:
+    def save_ban(form: BanForm) -> str:
         pair_ending.ban_pairing(
             helper=pair.helper, person=pair.person, by=viewer, now=timezone.now(), **form.cleaned_data
         )
         return reverse("care:person", args=[pair.person.uuid])
 
-    return serve_action(request, build_pair_subject(pair, viewer), _build_ban_action(keep_apart, BanForm))
+    return serve_action(request, build_pair_subject(pair, viewer), _build_ban_action(save_ban, BanForm))
 
 
 @declare_page_access(verb=CARE_PERMISSION, post=True)
@@ -56,10 +56,10 @@ def ban_pair_in_advance(request: Request, uuid: UUID) -> HttpResponse:
     viewer = request.viewer
     row = gate.get_visible_or_404(Person.objects.all(), viewer, "read", uuid=uuid)
 
-    def keep_apart(form: AdvanceBanForm) -> None:
+    def save_ban(form: AdvanceBanForm) -> None:
         data = form.cleaned_data
         other = resolve_person_field(form, "name", viewer, door=data["door"])
         why = {name: data[name] for name in ("side", "reason")}
         pair_ending.ban_pairing_between_people(one=row, other=other, by=viewer, now=timezone.now(), **why)
 
-    return serve_action(request, build_person_subject(row), _build_ban_action(keep_apart, AdvanceBanForm))
+    return serve_action(request, build_person_subject(row), _build_ban_action(save_ban, AdvanceBanForm))

@@ -65,17 +65,17 @@ def list_household_contacts(request: Request) -> HttpResponse:
     """List the current household contacts in the viewer's places, with a form to appoint another."""
     viewer, now = request.viewer, timezone.now()
 
-    def add(form: ContactForm) -> None:
+    def save_new_contact(form: ContactForm) -> None:
         data = {name: value for name, value in form.cleaned_data.items() if name not in {"community", "building"}}
         photo = data.pop("photo")
         actions.appoint_contact(place=form.place, photo=photo.read() if photo else b"", by=viewer, now=now, **data)
 
-    def link_end(row: Contact, label: str, **query: str) -> Cell:
+    def build_removal_cell(row: Contact, label: str, **query: str) -> Cell:
         return Cell(label, href=reverse("care:end_contact", args=[row.uuid], query=query))
 
     action = Action(
         _("新增联系人"),
-        add,
+        save_new_contact,
         partial(ContactForm, communities=list_permitted_communities(viewer, CARE_PERMISSION)),
         note=_("姓名和电话在“有事找谁”公开，也印在门卡上。"),
         icon="plus",
@@ -96,8 +96,8 @@ def list_household_contacts(request: Request) -> HttpResponse:
             Column(_("职务"), lambda row: row.get_role_display(), sort="role"),
             Column(_("范围"), "place__title", sort="place_path"),
             Column(_("电话"), lambda row: Cell(row.phone, note=row.hours)),
-            Column(_("照片"), lambda row: link_end(row, _("删除照片"), only="photo") if row.photo_id else ""),
-            Column(_("操作"), lambda row: link_end(row, _("取消公示"))),
+            Column(_("照片"), lambda row: build_removal_cell(row, _("删除照片"), only="photo") if row.photo_id else ""),
+            Column(_("操作"), lambda row: build_removal_cell(row, _("取消公示"))),
         ],
         actions={"add": action},
         primary="add",
@@ -182,21 +182,21 @@ def list_emergency_accesses(request: Request) -> HttpResponse:
     viewer, now = request.viewer, timezone.now()
     waiting = set(queries.select_emergencies_to_review(viewer).values_list("pk", flat=True))
 
-    def open_door(form: EmergencyAccessForm) -> str:
+    def grant_access(form: EmergencyAccessForm) -> str:
         row = emergency.open_emergency_access(person=form.found, reason=form.cleaned_data["reason"], by=viewer, now=now)
         return reverse("care:opened", args=[row.uuid])
 
-    def name_openers(rows: list[Emergency]) -> list[tuple[Emergency, str]]:
+    def attach_worker_names(rows: list[Emergency]) -> list[tuple[Emergency, str]]:
         known = get_public_actor_names(row.opened_by for row in rows)
         return [(row, known.get(row.opened_by, "")) for row in rows]
 
-    def show_name(line: tuple[Emergency, str]) -> Cell:
+    def build_name_cell(line: tuple[Emergency, str]) -> Cell:
         tags = ((_("待复核"), "gold"),) if line[0].pk in waiting else ()
         return Cell(line[0].person.name, href=reverse("care:opened", args=[line[0].uuid]), tags=tags)
 
     action = Action(
         _("调阅一户"),
-        open_door,
+        grant_access,
         partial(EmergencyAccessForm, communities=list_communities()),
         note=_("可以查看一天门牌、电话和注意事项。调阅会记入公开台账，当地的书记要复核。"),
         success="",
@@ -206,13 +206,13 @@ def list_emergency_accesses(request: Request) -> HttpResponse:
         title=_("紧急调阅"),
         subtitle=_("有人有危险，又不在您负责的社区"),
         rows=queries.select_emergency_accesses(viewer),
-        prepare=name_openers,
+        prepare=attach_worker_names,
         filters=[
             ChoiceFilter("reason", _("调阅事由"), Emergency.Reason.choices),
             DateFilter(_("日期"), "opened_at__date"),
         ],
         columns=[
-            Column(_("居民"), show_name),
+            Column(_("居民"), build_name_cell),
             Column(_("调阅事由"), lambda line: line[0].get_reason_display()),
             Column(_("调阅人"), lambda line: line[1]),
             Column(_("时间"), lambda line: line[0].opened_at, sort="opened_at"),
@@ -234,7 +234,7 @@ def show_emergency_access(request: Request, uuid: UUID) -> HttpResponse:
     row = gate.get_visible_or_404(Emergency.objects.select_related("person__place"), viewer, "read", uuid=uuid)
     parent = Link(_("紧急调阅"), reverse("care:glass"))
 
-    def review(_form: object) -> str:
+    def mark_reviewed(_form: object) -> str:
         emergency.review_emergency_access(emergency=row, by=viewer, now=now)
         return parent.href
 
@@ -260,7 +260,7 @@ def show_emergency_access(request: Request, uuid: UUID) -> HttpResponse:
 
     action = Action(
         _("复核"),
-        review,
+        mark_reviewed,
         offered=queries.select_emergencies_to_review(viewer).filter(pk=row.pk).exists(),
         note=_("确认您已了解这次调阅的事由。"),
         icon="check",

@@ -59,7 +59,7 @@ def _build_follow_up_actions(request: Request, row: FollowUp, now: datetime) -> 
     free = not follow_ups.is_involved_in_follow_up(row, by)
     is_open, pair_url = free and row.done_at is None, reverse("care:pair", args=[row.pair.uuid])
 
-    def report_hospital(form: PauseVisitsForm) -> str:
+    def report_hospital_stay(form: PauseVisitsForm) -> str:
         follow_up_outcomes.report_resident_in_hospital(row=row, by=by, now=now, **form.cleaned_data)
         return pair_url
 
@@ -91,7 +91,7 @@ def _build_follow_up_actions(request: Request, row: FollowUp, now: datetime) -> 
     if row.kind in URGENT:
         actions["hospital"] = Action(
             _("登记住院"),
-            report_hospital,
+            report_hospital_stay,
             partial(PauseVisitsForm, initial={"until": today + timedelta(days=7)}),
             offered=is_open,
             note=_("走访暂停，已安排的取消。帮扶人只得知本人不在家。到期会提醒询问是否恢复走访。"),
@@ -114,7 +114,7 @@ def _build_follow_up_actions(request: Request, row: FollowUp, now: datetime) -> 
         visits.end_visit_retroactively(visit=visit, by=by, now=now, **form.cleaned_data)
         return pair_url
 
-    def ask_again(_form: object) -> str:
+    def undo_denial(_form: object) -> str:
         visits.undo_visit_denial(visit=visit, by=by, now=now)
         return pair_url
 
@@ -128,7 +128,7 @@ def _build_follow_up_actions(request: Request, row: FollowUp, now: datetime) -> 
         ),
         "again": Action(
             _("重新核实"),
-            ask_again,
+            undo_denial,
             offered=is_open and row.kind == FollowUp.Kind.DENIED,
             note=_("本人记岔了的，这次走访回到待核实。"),
         ),
@@ -176,7 +176,7 @@ def correct_visit_people(request: Request, uuid: UUID) -> HttpResponse:
     row = gate.get_visible_or_404(rows, viewer, "read", uuid=uuid)
     gate.require_permission(viewer, CARE_PERMISSION, row)
 
-    def move(form: ReassignVisitForm) -> str:
+    def save_reassignment(form: ReassignVisitForm) -> str:
         person = resolve_person_field(form, "person", viewer) if form.cleaned_data["person"] else row.pair.person
         helper = resolve_person_field(form, "helper", viewer) if form.cleaned_data["helper"] else row.pair.helper.person
         moved = reassign_visit(visit=row, helper=helper, person=person, by=viewer, now=now)
@@ -184,7 +184,7 @@ def correct_visit_people(request: Request, uuid: UUID) -> HttpResponse:
 
     action = Action(
         _("更正走访对象"),
-        move,
+        save_reassignment,
         ReassignVisitForm,
         note=_("已计入的时长整笔冲销，更正后重新核实、审核。公开台账记下更正过一次，只写编号，不写姓名。"),
         success=_("已更正，这次走访记在这两位名下。"),

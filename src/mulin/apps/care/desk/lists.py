@@ -70,7 +70,7 @@ def list_helpers(request: Request) -> HttpResponse:
     rows = rows.annotate(households=Count("pairs", filter=Q(pairs__state=Pair.State.ACTIVE)))
     rows = rows.order_by("person__place_path", "pk")
 
-    def show_name(row: Helper) -> Cell:
+    def build_name_cell(row: Helper) -> Cell:
         away = ((_("请假"), "gold"),) if row.away_until else ()
         return Cell(row.person.name, href=reverse("care:person", args=[row.person.uuid]), tags=away)
 
@@ -89,7 +89,7 @@ def list_helpers(request: Request) -> HttpResponse:
             GridListing(request, pairs.CARE_PERMISSION, "person__place_path").build_filter(),
         ],
         columns=[
-            Column(_("帮扶人"), show_name, sort="person__name"),
+            Column(_("帮扶人"), build_name_cell, sort="person__name"),
             Column(_("门牌"), "person__place__title", sort="person__place_path"),
             Column(_("身份"), lambda row: row.get_kind_display()),
             Column(_("结对户数"), lambda row: f"{row.households} / {row.capacity}", sort="households"),
@@ -122,7 +122,7 @@ def list_visits(request: Request) -> HttpResponse:
     viewer, today = request.viewer, to_local_date(timezone.now())
     rows = Visit.objects.select_related("pair__person__place", "pair__helper__person").order_by("-starts_at", "pk")
 
-    def show_name(row: Visit) -> Cell:
+    def build_name_cell(row: Visit) -> Cell:
         person = row.pair.person
         return Cell(person.name, href=reverse("care:pair", args=[row.pair.uuid]), note=person.place.title)
 
@@ -148,7 +148,7 @@ def list_visits(request: Request) -> HttpResponse:
             GridListing(request, pairs.CARE_PERMISSION, "pair__person__place_path").build_filter(),
         ],
         columns=[
-            Column(_("走访对象"), show_name, sort="pair__person__name"),
+            Column(_("走访对象"), build_name_cell, sort="pair__person__name"),
             Column(_("帮扶人"), "pair__helper__person__name", sort="pair__helper__person__name"),
             Column(_("时间"), "starts_at", sort="starts_at"),
             Column(_("服务项目"), lambda row: row.get_service_display()),
@@ -178,7 +178,7 @@ def list_visits_to_confirm(request: Request) -> HttpResponse:
                 messages.success(request, _("已登记核实结果。"))
         return redirect("care:confirming")
 
-    def answer(label: str, so: str) -> Column:
+    def build_answer_column(label: str, so: str) -> Column:
         return Column(label, lambda row: Cell(label, post=f"{request.path}?visit={row.uuid}&so={so}"))
 
     listing = Listing(
@@ -192,8 +192,8 @@ def list_visits_to_confirm(request: Request) -> HttpResponse:
             Column(_("电话"), lambda row: build_phone_cell(row.pair.person)),
             Column(_("时间 / 帮扶人"), _build_times_cell, sort="ended_at"),
             Column(_("走访情况"), lambda row: Cell(row.get_service_display(), note=row.get_outcome_display())),
-            answer(_("属实"), "yes"),
-            answer(_("没有来过"), "no"),
+            build_answer_column(_("属实"), "yes"),
+            build_answer_column(_("没有来过"), "no"),
         ],
         export=None,  # whoever only rings up takes no list of households away; 走访记录 has the export
         empty=_("没有待核实的走访"),

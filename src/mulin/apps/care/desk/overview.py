@@ -69,12 +69,12 @@ def _build_visit_due_cell(line: OverviewRow, which: str, today: date) -> Cell:
 
 
 def _build_overview_columns(which: str, today: date) -> list[Column]:
-    def show_name(line: OverviewRow) -> Cell:
+    def build_name_cell(line: OverviewRow) -> Cell:
         page, uuid = ("person", line.row.person.uuid) if which == pairs.ALONE else ("pair", line.row.uuid)
         return Cell(line.row.person.name, href=reverse(f"care:{page}", args=[uuid]))
 
     columns = [
-        Column(_("帮扶对象"), show_name, sort="person__name"),
+        Column(_("帮扶对象"), build_name_cell, sort="person__name"),
         Column(_("门牌"), "row__person__place__title", sort="person__place_path"),
         Column(_("关注等级"), lambda line: line.stands.get_risk_display() if line.stands else ""),
     ]
@@ -123,7 +123,7 @@ def show_care_overview(request: Request) -> HttpResponse:
         pairs.FAR: counts.far,
     }
 
-    def prepare(rows: list[Any]) -> list[OverviewRow]:
+    def build_overview_rows(rows: list[Any]) -> list[OverviewRow]:
         log_care_access((row.person for row in rows), viewer)
         known = pairs.load_current_assessments(row.person_id for row in rows)
         return [OverviewRow(row, known.get(row.person_id)) for row in rows]
@@ -138,7 +138,7 @@ def show_care_overview(request: Request) -> HttpResponse:
         rows=pairs.select_unpaired_assessments(viewer)
         if which == pairs.ALONE
         else pairs.select_pairs_for_list(viewer, which, today),
-        prepare=prepare,
+        prepare=build_overview_rows,
         views=[
             ListTab(label, "?" if name == pairs.ALL else f"?show={name}", numbers.get(name))
             for name, label in LISTS.items()

@@ -56,7 +56,7 @@ def list_pairing_runs(request: Request) -> HttpResponse:
     viewer, now = request.viewer, timezone.now()
     mine = list_permitted_places(viewer, pairs.CARE_PERMISSION)
 
-    def propose(form: PairingRunForm) -> str:
+    def start_pairing_run(form: PairingRunForm) -> str:
         place = mine.filter(code=form.cleaned_data["place"]).first() or mine.first()
         path = place.path if place else ""
         if pairing_job.needs_background_pairing(path):
@@ -65,7 +65,7 @@ def list_pairing_runs(request: Request) -> HttpResponse:
 
     action = Action(
         _("生成结对方案"),
-        propose,
+        start_pairing_run,
         partial(PairingRunForm, places=mine),
         note=_("先顾关注等级最高的，再让大家少走路；已经熟悉的，走十分钟以内不换。您审核以后才征求双方意见。"),
         success="",
@@ -104,7 +104,7 @@ def review_pairing_run(request: Request, uuid: UUID) -> HttpResponse:
         )
         return describe()
 
-    def adopt(form: AdoptForm) -> str:
+    def adopt_run(form: AdoptForm) -> str:
         made = pairing.adopt_pairing_run(run=row, without=form.cleaned_data["without"] or (), by=viewer, now=now)
         messages.success(
             request,
@@ -112,7 +112,7 @@ def review_pairing_run(request: Request, uuid: UUID) -> HttpResponse:
         )
         return reverse("care:desk", query={"show": pairs.ASKED})
 
-    def drop(_form: forms.Form) -> str:
+    def discard_run(_form: forms.Form) -> str:
         pairing.discard_pairing_run(run=row, by=viewer, now=now)
         return reverse("care:runs")
 
@@ -125,14 +125,14 @@ def review_pairing_run(request: Request, uuid: UUID) -> HttpResponse:
     actions = {
         "adopt": Action(
             _("采用方案"),
-            adopt,
+            adopt_run,
             partial(AdoptForm, choices=new),
             offered=waits and bool(describe()["new"]),
             note=_("采用以后征求双方意见，双方都愿意才开始结对。"),
             success="",
             icon="check",
         ),
-        "drop": Action(_("不采用"), drop, offered=waits, note=_("现有的结对不变。"), icon="x"),
+        "drop": Action(_("不采用"), discard_run, offered=waits, note=_("现有的结对不变。"), icon="x"),
     }
     record = Record(
         title=_("%(place)s结对方案") % {"place": get_community_title(row.place_path)},

@@ -86,26 +86,28 @@ def _build_pair_actions(request: Request, row: Pair, stands: Assessment | None, 
     silent = {side: sides[side] for side, yes in ((HOME, row.home_yes_at), (HELPER, row.helper_yes_at)) if not yes}
     visit = {"visit": request.GET.get("visit", "")}
 
-    def plan(form: PlanVisitForm) -> None:
+    def save_planned_visit(form: PlanVisitForm) -> None:
         visits.plan_visit(pair=row, by=by, now=now, **form.cleaned_data)
         flash_visit_planned(request, form.cleaned_data["starts_at"])
 
-    def press_button(name: str, _form: object) -> None:
+    def run_button_handler(name: str, _form: object) -> None:
         data = request.POST.copy()
         data["do"] = name
         messages.success(request, dispatch_pair_button(pair=row, data=data, by=by, now=now))
 
-    def button(name: str, label: str, **more: Any) -> tuple[str, Action]:
-        return name, Action(label, partial(press_button, name), success="", **more)
+    def build_button_action(name: str, label: str, **more: Any) -> tuple[str, Action]:
+        return name, Action(label, partial(run_button_handler, name), success="", **more)
 
-    of_visit = partial(button, form=partial(VisitForm, initial=visit), in_menu=False, intro="care/visit.html")
+    of_visit = partial(
+        build_button_action, form=partial(VisitForm, initial=visit), in_menu=False, intro="care/visit.html"
+    )
     either, back_until = (
         partial(PairSideForm, sides=sides),
         undo_window.find_undo_deadline(pair_resuming.find_voluntary_end_time(row), now),
     )
     planning = Action(
         _("安排走访"),
-        plan,
+        save_planned_visit,
         partial(PlanVisitForm, needs=stands.needs if stands else ""),
         offered=active and not (stands and stands.paused_until),
         note=_("双方都会收到通知。"),
@@ -115,7 +117,7 @@ def _build_pair_actions(request: Request, row: Pair, stands: Assessment | None, 
     )
     return {"plan": planning} | dict(
         [
-            button(
+            build_button_action(
                 "yes",
                 _("登记同意"),
                 form=partial(PairSideForm, sides=silent),
@@ -123,9 +125,13 @@ def _build_pair_actions(request: Request, row: Pair, stands: Assessment | None, 
                 note=_("双方都同意，当天开始结对。"),
                 icon="check",
             ),
-            button("no", _("登记不同意"), form=either, offered=asked, note=_("这一户需要另外安排帮扶人。")),
-            button("withdraw", _("撤回结对提议"), offered=asked, note=_("不再征求意见，两人以后仍可配对。")),
-            button(
+            build_button_action(
+                "no", _("登记不同意"), form=either, offered=asked, note=_("这一户需要另外安排帮扶人。")
+            ),
+            build_button_action(
+                "withdraw", _("撤回结对提议"), offered=asked, note=_("不再征求意见，两人以后仍可配对。")
+            ),
+            build_button_action(
                 "stop",
                 _("结束结对"),
                 form=either,
@@ -134,13 +140,15 @@ def _build_pair_actions(request: Request, row: Pair, stands: Assessment | None, 
                     "请选提出的一方。已安排的走访取消，双方都会收到通知，两人以后不再配对。这一户需要另外安排帮扶人。"
                 ),
             ),
-            button(
+            build_button_action(
                 "back",
                 _("撤回，结对照旧"),
                 offered=bool(back_until),
                 note=_("约过的走访会恢复。还没听说的人不会再听说，听说了的会再告诉一声。"),
             ),
-            button("allow", _("允许再次配对"), offered=row.parted and not back_until, note=_("须双方都同意。")),
+            build_button_action(
+                "allow", _("允许再次配对"), offered=row.parted and not back_until, note=_("须双方都同意。")
+            ),
             of_visit("begin", _("登记到达"), note=_("帮扶人来电说已到达的，由您登记。")),
             of_visit(
                 "end",
@@ -155,16 +163,16 @@ def _build_pair_actions(request: Request, row: Pair, stands: Assessment | None, 
 
 
 def _list_pair_links(row: Pair, *, needs_stand_in: bool) -> Iterator[Link]:
-    def link(label: str, name: str, icon: str = "") -> Link:
+    def build_pair_link(label: str, name: str, icon: str = "") -> Link:
         return Link(label, reverse(f"care:{name}", args=[row.uuid]), icon, _("打印") if icon else "")
 
     if needs_stand_in:
-        yield link(_("安排替班"), "stand_in")
+        yield build_pair_link(_("安排替班"), "stand_in")
     if row.state != Pair.State.ENDED:
-        yield link(_("设置回避"), "apart")
-        yield link(_("打印征求意见信"), "letters", "printer")
+        yield build_pair_link(_("设置回避"), "apart")
+        yield build_pair_link(_("打印征求意见信"), "letters", "printer")
     if row.state == Pair.State.ACTIVE:
-        yield link(pgettext("button", "打印走访回条"), "slip", "printer")
+        yield build_pair_link(pgettext("button", "打印走访回条"), "slip", "printer")
 
 
 @declare_page_access(verb=CARE_PERMISSION, post=True)

@@ -76,14 +76,14 @@ def build_need_actions(request: Request, row: Person, stands: Assessment | None)
             *data, initial=typed, today=to_local_date(now), agreed=has_consented(row, Purpose.CARE, now=now)
         )
 
-    def assess(form: AssessmentForm) -> None:
+    def save_assessment(form: AssessmentForm) -> None:
         wording = str(CONSENT_WORDING) if form.cleaned_data.get("agreed") else ""
         assessments.record_assessment(person=row, said=form.to_assessment_input(), wording=wording, by=by, now=now)
 
     return {
         "assess": Action(
             _("重新评估") if stands else _("登记帮扶需求"),
-            assess,
+            save_assessment,
             build_form,
             offered=row.left_on is None,
             note=_("只有负责帮扶的同事、本人和结对的帮扶人看得到。"),
@@ -104,7 +104,7 @@ def build_need_actions(request: Request, row: Person, stands: Assessment | None)
 def _build_helper_actions(request: Request, row: Person, helper: Helper | None) -> dict[str, Action]:
     by, now = request.viewer, timezone.now()
 
-    def leave(_form: object) -> str:
+    def retire_and_redirect(_form: object) -> str:
         run = pair_ending.retire_helper(
             helper=gate.get_visible_or_404(Helper.objects.all(), by, "read", person=row), by=by, now=now
         )
@@ -127,7 +127,7 @@ def _build_helper_actions(request: Request, row: Person, helper: Helper | None) 
         **(build_absence_actions(request, helper) if helper else {}),
         "leave": Action(
             _("退出帮扶"),
-            leave,
+            retire_and_redirect,
             offered=helper is not None,
             note=_("其结对都结束，照片删除，各户都会收到通知。不能撤回。只是一阵子来不了，请登记请假。"),
             success="",

@@ -147,18 +147,18 @@ def _build_round_actions(row: Round, waiting: QuerySet[Stop], viewer: Viewer, no
         initial = {"title": row.title, "due_on": row.due_on, "handler": row.handler}
         return RoundForm(*data, handlers=handlers, initial=initial)
 
-    def edit(form: RoundForm) -> None:
+    def update_round(form: RoundForm) -> None:
         given = {name: form.cleaned_data[name] for name in ("title", "due_on", "handler")}
         actions.update_visiting_round(round_=row, by=viewer, now=now, **given)
 
-    def remove(_form: object) -> str:
+    def delete_round(_form: object) -> str:
         actions.delete_visiting_round(round_=row, by=viewer)
         return reverse("care:rounds")
 
     close = partial(actions.set_round_closed, round_=row, by=viewer, now=now)
     is_running = row.closed_at is None and waiting.exists()
     found = {
-        "edit": Action(_("修改期限和经办人"), edit, build_form, button=_("保存"), in_menu=False),
+        "edit": Action(_("修改期限和经办人"), update_round, build_form, button=_("保存"), in_menu=False),
         "close": Action(
             _("提前结束"),
             lambda _form: close(closed=True),
@@ -169,7 +169,7 @@ def _build_round_actions(row: Round, waiting: QuerySet[Stop], viewer: Viewer, no
         "reopen": Action(_("重新打开"), lambda _form: close(closed=False), offered=bool(row.closed_at), in_menu=False),
         "remove": Action(
             _("删除名单"),
-            remove,
+            delete_round,
             offered=not row.stops.exclude(outcome="").exists(),
             note=_("只删除这份名单，居民档案不变。"),
             success=_("已删除。"),

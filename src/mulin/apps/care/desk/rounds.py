@@ -78,7 +78,7 @@ def build_create_round_action(
         "handler": "" if by_grid else viewer.ref,
     }
 
-    def run(form: RoundForm) -> str:
+    def create_rounds(form: RoundForm) -> str:
         made = actions.create_visiting_rounds(kind=kind, people=people, by=viewer, now=now, **form.cleaned_data)
         if then:
             then()
@@ -86,7 +86,7 @@ def build_create_round_action(
 
     return Action(
         label,
-        run,
+        create_rounds,
         partial(RoundForm, handlers=handlers, initial=initial),
         note=_("名单上的每一位都列入经办人的待办，直到登记了结果。居民不会收到通知。"),
         button=_("建立名单"),
@@ -116,7 +116,7 @@ def start_round(request: Request, kind: str) -> HttpResponse:
 
     def build_context() -> dict[str, object]:
         log_care_access(people[:PREVIEW_COUNT], viewer, "address")
-        uncounted = 0 if ticked else asked.count_uncounted()
+        uncounted = 0 if ticked else asked.count_with_missing_data()
         return {
             "people": people[:PREVIEW_COUNT],
             "count": len(people),
@@ -151,7 +151,7 @@ def list_rounds(request: Request) -> HttpResponse:
     viewer = request.viewer
     running = Q(pk__in=select_open_stops(viewer).values("round"))
 
-    def prepare(rows: list[Round]) -> list[RoundProgress]:
+    def attach_round_progress(rows: list[Round]) -> list[RoundProgress]:
         stops, known = select_stops(viewer).filter(round__in=rows), get_public_actor_names(row.handler for row in rows)
         total, done = (Counter(some.values_list("round", flat=True)) for some in (stops, stops.filter(DONE)))
         return [RoundProgress(row, done[row.pk], total[row.pk], known.get(row.handler, "")) for row in rows]
@@ -160,7 +160,7 @@ def list_rounds(request: Request) -> HttpResponse:
     listing = Listing(
         title=TITLE,
         rows=gate.filter_visible(Round.objects.order_by("-made_at", "-pk"), viewer, "list"),
-        prepare=prepare,
+        prepare=attach_round_progress,
         views=[ListTab(_("全部")), ListTab(_("进行中"), "?state=running")],
         filters=[
             SearchFilter(_("名称"), ["title"], storable=True),

@@ -84,7 +84,7 @@ class Pair(models.Model):
     extra = models.BooleanField(default=False)  # the stand-in's capacity is raised by one while this pair lasts
     parted = models.BooleanField(default=False)
 
-    def includes(self, day: date) -> bool:
+    def covers_day(self, day: date) -> bool:
         """Return whether a visit may fall on a day; a stand-in comes only during the absence."""
         return (self.first_on or day) <= day <= (self.last_on or day)
 

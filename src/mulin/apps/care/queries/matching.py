@@ -52,13 +52,13 @@ def list_barred_pairings(people: Iterable[int]) -> set[tuple[str, int]]:
 def _list_same_household_pairings(helpers: Iterable[Helper], homes: Iterable[Assessment]) -> frozenset[tuple[str, str]]:
     """Return the helpers and households (by uuid) that are the same person or live together."""
 
-    def roof(person: Person) -> tuple[int | None, int | None]:
+    def get_household_key(person: Person) -> tuple[int | None, int | None]:
         return (None, person.pk) if person.household_id is None else (person.household_id, None)
 
     living = defaultdict(list)
     for helper in helpers:
-        living[roof(helper.person)].append(str(helper.uuid))
-    return frozenset((helper, str(home.uuid)) for home in homes for helper in living[roof(home.person)])
+        living[get_household_key(helper.person)].append(str(helper.uuid))
+    return frozenset((helper, str(home.uuid)) for home in homes for helper in living[get_household_key(home.person)])
 
 
 def build_pairing_input(path: str, now: datetime) -> PairingInput:

@@ -47,17 +47,17 @@ class PairCounts:
 def count_managed_pairs(viewer: Viewer, today: date) -> PairCounts:
     """Count a care worker's pairs by the attention they need, in one query."""
 
-    def among(rows: QuerySet[Pair]) -> Count:
+    def build_count_expression(rows: QuerySet[Pair]) -> Count:
         return Count("pk", filter=Q(pk__in=rows.values("pk")))
 
     every = Pair.objects.all()
     numbers = select_managed_pairs(viewer).aggregate(
         active=Count("pk", filter=Q(state=Pair.State.ACTIVE)),
-        late=among(filter_overdue_pairs(every, today)),
+        late=build_count_expression(filter_overdue_pairs(every, today)),
         asked=Count("pk", filter=Q(state=Pair.State.PROPOSED)),
-        due=among(filter_unplanned_pairs(every, today)),
-        found=among(filter_pairs_with_findings(every)),
-        far=among(filter_distant_pairs(every)),
+        due=build_count_expression(filter_unplanned_pairs(every, today)),
+        found=build_count_expression(filter_pairs_with_findings(every)),
+        far=build_count_expression(filter_distant_pairs(every)),
     )
     return PairCounts(**numbers)
 

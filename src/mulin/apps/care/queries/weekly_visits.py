@@ -94,7 +94,7 @@ def suggest_visit_times(pairs: list[Pair], today: date) -> list[SuggestedVisit]:
             for slot, (_slot, code, at) in slots.items()
             if (not wanted or code in wanted)
             and (not can or code in can)
-            and row.includes(to_local_date(at))
+            and row.covers_day(to_local_date(at))
             and not any(span.starts < at + hour and at < span.ends for span in taken[row.helper.person_id])
         ]
         in_time = [slot for slot in suits if to_local_date(slots[slot][2]) <= last]

@@ -66,14 +66,14 @@ def books_transaction(
 ) -> Iterator[BooksTransaction]:
     """Open a transaction for a bookkeeper that locks the account books and reloads them and `rows`."""
 
-    def lock(writer: RegisterWriter) -> BooksTransaction:
+    def lock_books(writer: RegisterWriter) -> BooksTransaction:
         books.refresh_from_db(fields=["months", "next_on"], from_queryset=Books.objects.select_for_update(no_key=True))
         return BooksTransaction(writer, books)
 
-    def authorize(held: BooksTransaction) -> None:
+    def require_bookkeeper(held: BooksTransaction) -> None:
         require_permission_at(by, KEEPER_PERMISSION, held.books.place_path)
 
-    with action_transaction(lock, authorize, by=by, now=now, key=key, default_result="") as held:
+    with action_transaction(lock_books, require_bookkeeper, by=by, now=now, key=key, default_result="") as held:
         for row in rows:
             row.refresh_from_db()
         yield held

@@ -67,11 +67,11 @@ def build_books_listing(request: Request, rule: LocalRule) -> Listing:
     }
     labels = {"mine": _("我负责的"), "rent": _("有欠租"), "account": _("账目待公布")}
 
-    def name_cell(row: Books) -> Cell:
+    def build_name_cell(row: Books) -> Cell:
         name = "desk" if by.can(KEEPER_PERMISSION, row.place_path) else "board"
         return Cell(row.group.title, reverse(f"collective:{name}", args=[row.thread.number]), row.thread.number)
 
-    def late_cell(row: Any) -> Cell:
+    def build_overdue_rent_cell(row: Any) -> Cell:
         href = f"{desk_components.build_section_link(row, 'contracts').href}?due=late"
         return (
             Cell(row.late, href, style="late")
@@ -83,10 +83,10 @@ def build_books_listing(request: Request, rule: LocalRule) -> Listing:
         title=_("集体资产"),
         rows=rows.order_by("place_path", "pk"),
         columns=[
-            Column(_("组织名称"), name_cell, sort="group__name"),
+            Column(_("组织名称"), build_name_cell, sort="group__name"),
             Column(_("社区"), lambda row: get_community_title(row.place_path), sort="place_path"),
             Column(_("履行中的合同"), "running", sort="running", numeric=True),
-            Column(_("欠租合同"), late_cell, sort="late", numeric=True),
+            Column(_("欠租合同"), build_overdue_rent_cell, sort="late", numeric=True),
             Column(_("公布周期"), lambda row: row.get_months_display()),
             Column(
                 _("本期截止"),

@@ -116,12 +116,12 @@ def build_form_action(
 ) -> Action:
     """Build a page action that calls `change` with a form or its data, then shows the row it returns."""
 
-    def run(sent: BaseForm) -> str:
+    def submit_and_redirect(sent: BaseForm) -> str:
         acting = {"by": request.viewer, "now": timezone.now()}
         made = change(sent, **acting) if takes_form else change(**sent.cleaned_data, **acting)
         return get_staff_url(made) if made else ""
 
-    return Action(label, run, form, **options)
+    return Action(label, submit_and_redirect, form, **options)
 
 
 def build_propose_action(request: Request, row: motions.Draft | None, intro: str = "") -> dict[str, Action]:

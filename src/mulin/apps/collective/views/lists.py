@@ -62,10 +62,12 @@ def serve_books_section(
 
 
 def _build_any_of_filter(name: str, label: Text, options: dict[str, tuple[Text, Q]]) -> ChoiceFilter:
-    def apply(rows: Any, ticked: list[str]) -> Any:
+    def filter_by_ticked_options(rows: Any, ticked: list[str]) -> Any:
         return rows.filter(reduce(or_, (options[one][1] for one in ticked)))
 
-    return ChoiceFilter(name, label, [(value, word) for value, (word, _condition) in options.items()], apply=apply)
+    return ChoiceFilter(
+        name, label, [(value, word) for value, (word, _condition) in options.items()], apply=filter_by_ticked_options
+    )
 
 
 @declare_page_access(verb=KEEPER_PERMISSION, post=True)

@@ -90,7 +90,7 @@ def _serve_stake_page(request: Request, books: Books, stake: Stake, rows: QueryS
     build, holds = partial(desk_components.build_form_action, request), stake.ends_on is None
     parent = desk_components.build_section_link(books, "members")
 
-    def strike(_form: forms.EmptyForm) -> str:
+    def remove_member(_form: forms.EmptyForm) -> str:
         members.remove_mistaken_member(stake=stake, by=request.viewer, now=timezone.now())
         return parent.href
 
@@ -139,7 +139,7 @@ def _serve_stake_page(request: Request, books: Books, stake: Stake, rows: QueryS
         ),
         "strike": Action(
             _("删除误登记"),
-            strike,
+            remove_member,
             forms.EmptyForm,
             note=_("已公示、分配过收益或变更过份额的不能删除。本人会收到通知。"),
             icon="trash-2",
@@ -217,7 +217,7 @@ def list_collective_members(request: Request, number: str) -> HttpResponse:
         ),
     }
 
-    def name_cell(row: Stake) -> Cell:
+    def build_name_cell(row: Stake) -> Cell:
         tags = (
             (_is_held_by_departed_resident(row), GONE, "warm"),
             (row.kind == Stake.Kind.KEPT, _("已故"), ""),
@@ -225,7 +225,7 @@ def list_collective_members(request: Request, number: str) -> HttpResponse:
         )
         return Cell(row.name, f"?stake={row.uuid}", tags=tuple((word, tone) for shown, word, tone in tags if shown))
 
-    def name_members(found: QuerySet[Stake]) -> Disclosure:
+    def build_export_disclosure(found: QuerySet[Stake]) -> Disclosure:
         return Disclosure(iter_column_uuids(found, "person__uuid"), "portion", gettext_noop("导出集体成员名册"))
 
     return serve_books_section(
@@ -235,7 +235,7 @@ def list_collective_members(request: Request, number: str) -> HttpResponse:
         subtitle=_("成员 %(members)s 人，共 %(shares)s。") % total,
         rows=rows.order_by("household", "person__place_path", "pk"),
         columns=[
-            Column(_("姓名"), name_cell, sort="name"),
+            Column(_("姓名"), build_name_cell, sort="name"),
             Column(_("门牌"), "person__place__title", sort="person__place_path"),
             Column(
                 _("份额"),
@@ -265,7 +265,7 @@ def list_collective_members(request: Request, number: str) -> HttpResponse:
                 apply=lambda found, ticked: found.filter(reduce(or_, (states[name][1] for name in ticked))),
             ),
         ],
-        export=Export(name_members),
+        export=Export(build_export_disclosure),
         actions=actions,
         primary="admit",
         links=[Link(_("导入表格"), reverse("imports:stakes"), "upload")],

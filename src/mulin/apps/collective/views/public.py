@@ -85,7 +85,7 @@ def show_public_board(request: Request, number: str) -> HttpResponse:
     years = range(today.year, max(books.opened_on.year - 1, today.year - YEARS), -1)
     year = next((one for one in years if str(one) == request.GET.get("year")), today.year)
 
-    def draw() -> SafeString:
+    def render_board() -> SafeString:
         first, last = date(year, 1, 1), min(date(year, 12, 31), today)
         of_year = queries.list_money_lines(books).filter(day__range=(first, last)).order_by("-day", "-pk")
         lines = of_year.select_related("receipt").only(*SHOWN, "receipt__uuid")
@@ -104,7 +104,7 @@ def show_public_board(request: Request, number: str) -> HttpResponse:
         return render_to_string("collective/board_whole.html", context)
 
     with pin_register_head(books.head):  # type: ignore[attr-defined]
-        whole = get_cached_fragment(f"board.{number}.{today}?{request.GET.urlencode()}", draw)
+        whole = get_cached_fragment(f"board.{number}.{today}?{request.GET.urlencode()}", render_board)
     # The cached board is shared by all readers, so the viewer's own shares are added outside it.
     shares = getattr(books, "her_shares", None)
     stake = None if shares is None else board_text.format_shares(shares)

@@ -64,14 +64,16 @@ def activity_transaction(
 ) -> Iterator[ActivityTransaction]:
     """Lock an activity for somebody who runs it; without `check_permission` the caller checks who may act."""
 
-    def lock(writer: RegisterWriter) -> ActivityTransaction:
+    def lock_activity(writer: RegisterWriter) -> ActivityTransaction:
         return ActivityTransaction(writer, lock_row_or_404(Activity, "thread", "leader", thread__number=number))
 
-    def authorize(held: ActivityTransaction) -> None:
+    def require_organiser(held: ActivityTransaction) -> None:
         if not held.actor_is_organiser:
             raise Http404
 
-    with action_transaction(lock, authorize if check_permission else None, by=by, now=now, key=key) as held:
+    with action_transaction(
+        lock_activity, require_organiser if check_permission else None, by=by, now=now, key=key
+    ) as held:
         yield held
 
 

@@ -134,7 +134,7 @@ def _run_conversion_job(work: JobRun) -> None:
     upload = Upload.objects.filter(uuid=work.facts["upload"], done=step).first()
     if upload is None:
         return
-    with work.held():
+    with work.keep_lease_alive():
         try:
             source = upload_parts.fetch_upload_source(upload.uuid, upload.size)
             got = (
@@ -168,7 +168,7 @@ def _run_proxy_copy_job(work: JobRun) -> None:
         if work.now() - work.job.asked_at < timedelta(hours=1):
             raise ForAnotherServer
         return
-    with work.held():
+    with work.keep_lease_alive():
         recording_storage.copy_recordings_to_proxy(lessons.list_recording_names(published=True))
     lessons.withdraw_unpublished_recordings()
 

@@ -80,7 +80,7 @@ def list_managed_activities(request: Request) -> HttpResponse:
     flags = {"open": (_("报名中"), Q(stage=Activity.Stage.OPEN)), "helpers": (_("缺帮手"), Q(short=True))}
     held = Occasion.objects.filter(cancelled=False)
 
-    def name_cell(row: Any) -> Cell:
+    def build_title_cell(row: Any) -> Cell:
         tags = ((flags["helpers"][0], "warm"),) if row.short else ()
         return Cell(row.title, reverse("culture:keep", args=[row.number]), row.number, tags=tags)
 
@@ -92,7 +92,7 @@ def list_managed_activities(request: Request) -> HttpResponse:
             short=short,
         ),
         columns=[
-            Column(pgettext_lazy("kind", "活动"), name_cell, sort="title"),
+            Column(pgettext_lazy("kind", "活动"), build_title_cell, sort="title"),
             Column(_("编号"), "number", shown=False),
             Column(_("状态"), partial(build_activity_state_cell, over=over)),
             Column(_("类别"), "traits__title", sort="kind"),
@@ -147,14 +147,14 @@ def create_activity(request: Request) -> HttpResponse:
     elif not _may_create_activity(request):
         raise Http404
 
-    def announce(form: forms.NewActivityForm) -> str:
+    def save_new_activity(form: forms.NewActivityForm) -> str:
         made = planning.announce_activity(by=viewer, now=now, **form.arguments())
         after = "group-post" if form.cleaned_data.get("then_post") else "culture:keep"
         return reverse(after, args=[(parent or made).number])
 
     action = Action(
         _("新增项目") if parent else _("发布活动"),
-        announce,
+        save_new_activity,
         partial(forms.NewActivityForm, viewer=viewer, parent=parent, today=to_local_date(now), initial=initial),
         note=_("除带队人的姓名外，发布后全部公开。"),
         success=_("已发布。请打印通知并张贴。"),
@@ -246,7 +246,7 @@ def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -
             _("开具学习证明"),
             ActivityActionForm,
             attendance.issue_course_certificates,
-            then=lambda _proofs: desk.url("paper", "certificate"),
+            then=lambda _proofs: desk.build_page_url("paper", "certificate"),
             offered=bool(row.traits.learning and not file.open and file.outcome.came and not unrolled),
             note=_("为每位到过课的居民开一份，学时按点名册计算，随后打开打印文件。"),
             success="",
@@ -260,7 +260,7 @@ def _find_next_step(
 ) -> tuple[Text, str | Link]:
     file, row = desk.file, desk.file.row
 
-    def link(slot: ProgrammeSlot, label: Text, name: str, icon: str) -> Link:
+    def build_occasion_link(slot: ProgrammeSlot, label: Text, name: str, icon: str) -> Link:
         href = reverse("culture:occasion", args=[slot.activity.number, slot.row.order], query={"do": name})
         return Link(label, href, icon)
 
@@ -268,13 +268,13 @@ def _find_next_step(
         return _("已抽签，请打印并张贴结果。"), "posted"
     if n := len(unrolled):
         text = ngettext("有 %(n)s 场的点名册还没有录入。", "有 %(n)s 场的点名册还没有录入。", n) % {"n": n}
-        return text, link(unrolled[0], _("录入点名册"), "roll", "list-checks")
+        return text, build_occasion_link(unrolled[0], _("录入点名册"), "roll", "list-checks")
     if file.open and row.traits.signs_up:
-        return "", Link(_("登记报名"), desk.url("sign_ups", do="come"), "plus")
+        return "", Link(_("登记报名"), desk.build_page_url("sign_ups", do="come"), "plus")
     if file.gaps:
         gap = sum(slot.gap for slot in file.gaps)
         text = ngettext("还缺 %(n)s 位帮手。", "还缺 %(n)s 位帮手。", gap) % {"n": gap}
-        return text, link(file.gaps[0], _("登记帮手"), "help", "hand-heart")
+        return text, build_occasion_link(file.gaps[0], _("登记帮手"), "help", "hand-heart")
     if not file.open and file.outcome.came and not row.outcome:
         return _("活动已结束，请填写总结。"), "report"
     return "", "certify"
@@ -295,7 +295,10 @@ def manage_activity(request: Request, number: str) -> HttpResponse:
         listed = gate.filter_visible(row.sign_ups.filter(occasion=None, state__in=activities.ACTIVE), viewer, "list")
         return desk.build_context("keep") | {
             "turn": turn,
-            "visible_links": [*(desk.link_paste() if row.traits.signs_up and file.open else []), *desk.link_check()],
+            "visible_links": [
+                *(desk.list_paste_links() if row.traits.signs_up and file.open else []),
+                *desk.list_sign_up_check_links(),
+            ],
             "setbacks": arrangements.list_activity_setbacks(row),
             "status": build_activity_state_cell(row, over=not file.open),
             "current": [*(slot for slot in file.past if slot.unrolled), *file.coming][:DATES],
@@ -308,13 +311,13 @@ def manage_activity(request: Request, number: str) -> HttpResponse:
         }
 
     group = _("打印和查看")
-    links = [Link(_("打印通知"), desk.url("notice", "notice"), "printer", group, frequent=True)]
+    links = [Link(_("打印通知"), desk.build_page_url("notice", "notice"), "printer", group, frequent=True)]
     if row.traits.whole:
         links.append(Link(_("新增项目"), reverse("culture:new", query={"parent": number}), "plus", _("活动安排")))
-        links.append(Link(_("打印分工表"), desk.url("paper", "tasks"), "printer", group))
+        links.append(Link(_("打印分工表"), desk.build_page_url("paper", "tasks"), "printer", group))
     if file.outcome.came:
-        links.append(Link(_("打印活动账目"), desk.url("notice", "account"), "printer", group))
-    links.append(Link(_("预览公开页面"), desk.url("activity"), "eye", group))
+        links.append(Link(_("打印活动账目"), desk.build_page_url("notice", "account"), "printer", group))
+    links.append(Link(_("预览公开页面"), desk.build_page_url("activity"), "eye", group))
     record = Record(
         title=row.title,
         number=number,

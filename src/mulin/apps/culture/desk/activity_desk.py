@@ -54,12 +54,15 @@ def build_activity_state_cell(row: Activity, *, over: bool) -> Cell:
 def list_activity_history(row: Activity, order: int | None = None) -> list[TimelineItem]:
     """Return the timeline of an activity, or of one of its occasions."""
 
-    def describe(line: EntryData) -> str:
+    def describe_entry(line: EntryData) -> str:
         sentence = str(entry_text.ENTRY_TEXTS.get(line.verb, ""))
         return sentence % line.payload if "%(" in sentence else ""
 
     return build_register_timeline(
-        row.thread, ENTRIES, describe=describe, keep=lambda line: order is None or line.payload.get("order") == order
+        row.thread,
+        ENTRIES,
+        describe=describe_entry,
+        keep=lambda line: order is None or line.payload.get("order") == order,
     )
 
 
@@ -71,23 +74,27 @@ class ActivityDesk:
     file: ActivityDetails
     occasion: Occasion | None = None
 
-    def url(self, name: str, *args: object, **query: object) -> str:
+    def build_page_url(self, name: str, *args: object, **query: object) -> str:
         """Return the address of one of the activity's pages."""
         return reverse(f"culture:{name}", args=[self.file.row.number, *args], query=query)
 
-    def link_paste(self) -> list[Link]:
+    def list_paste_links(self) -> list[Link]:
         """Return the link for pasting a chat list (接龙), for staff only: the preview shows addresses."""
-        url = self.url("paste_helpers", self.occasion.order) if self.occasion else self.url("paste_sign_ups")
+        url = (
+            self.build_page_url("paste_helpers", self.occasion.order)
+            if self.occasion
+            else self.build_page_url("paste_sign_ups")
+        )
         return [Link(_("粘贴接龙"), url, "clipboard-list")] if self.request.viewer.can_somewhere(RUN_PERMISSION) else []
 
-    def link_check(self) -> list[Link]:
+    def list_sign_up_check_links(self) -> list[Link]:
         """Return the link to the check of cardless sign-ups, if any are waiting and the viewer may check."""
         row = self.file.row
         if (
             may_check_sign_ups(self.request.viewer, row.place_path)
             and list_unchecked_sign_ups(self.file.now).filter(activity=row).exists()
         ):
-            return [Link(_("核对扫码报名"), self.url("check_sign_ups"), "shield-check")]
+            return [Link(_("核对扫码报名"), self.build_page_url("check_sign_ups"), "shield-check")]
         return []
 
     def build_action(
@@ -102,19 +109,25 @@ class ActivityDesk:
         """Build a workbench action from a form and its function; `then` maps the result to the next URL."""
         file, viewer = self.file, self.request.viewer
 
-        def run(sent: ActivityActionForm) -> str:
-            return then(step(**{"number": file.row.number, "by": viewer, "now": file.now} | sent.arguments()))
+        def submit_and_redirect(sent: ActivityActionForm) -> str:
+            return then(
+                step(**{"number": file.row.number, "by": viewer, "now": file.now} | sent.build_action_arguments())
+            )
 
-        return Action(label, run, partial(form, file=file, viewer=viewer, occasion=self.occasion), **options)
+        return Action(
+            label, submit_and_redirect, partial(form, file=file, viewer=viewer, occasion=self.occasion), **options
+        )
 
     @property
     def parent(self) -> Link:
         """Return the link to the activity's management page, the parent of its lists."""
-        return Link(self.file.row.title, self.url("keep"))
+        return Link(self.file.row.title, self.build_page_url("keep"))
 
     def build_context(self, section: str = "") -> dict[str, Any]:
         """Return the context of the activity's templates; tabs appear only with sign-ups or shifts."""
         row, labels = self.file.row, {"keep": _("概况"), "sign_ups": _("报名名单"), "helpers": _("帮手名单")}
         shown = {"keep": True, "sign_ups": row.traits.signs_up, "helpers": self.file.wants_helpers}
-        sections = [(label, self.url(name), name == section) for name, label in labels.items() if shown[name]]
+        sections = [
+            (label, self.build_page_url(name), name == section) for name, label in labels.items() if shown[name]
+        ]
         return {"file": self.file, "row": row, "sections": sections if len(sections) > 1 else []}

@@ -57,7 +57,7 @@ def _filter_states(rows: QuerySet[Association], ticked: list[str]) -> QuerySet[A
 
 
 def _build_list_actions(by: Viewer) -> dict[str, Action]:
-    def found(form: association_forms.FoundAssociationForm) -> str:
+    def create_association(form: association_forms.FoundAssociationForm) -> str:
         said = {name: form.cleaned_data[name] for name in ("place", "founders", "key")}
         associations.require_resident_founders(
             said["founders"], form.cleaned_data["name"]
@@ -71,7 +71,7 @@ def _build_list_actions(by: Viewer) -> dict[str, Action]:
         )
         return reverse("culture:association_keep", args=[row.number])
 
-    def set_terms(form: association_forms.FilingRequirementsForm) -> None:
+    def save_filing_requirements(form: association_forms.FilingRequirementsForm) -> None:
         step, key = form.cleaned_data["step"], form.cleaned_data["key"]
         actions.set_filing_requirements(
             step=step, terms=form.to_filing_requirements(), by=by, now=timezone.now(), key=key
@@ -80,7 +80,7 @@ def _build_list_actions(by: Viewer) -> dict[str, Action]:
     offered = {
         "found": Action(
             _("新建社团"),
-            found,
+            create_association,
             partial(association_forms.FoundAssociationForm, places=list_permitted_places(by, RUN)),
             note=_("社团资料立即公开。下一步登记成员，人数够了即可申请备案。"),
             icon="plus",
@@ -89,7 +89,7 @@ def _build_list_actions(by: Viewer) -> dict[str, Action]:
     if by.can_somewhere(FILE):
         offered["terms"] = Action(
             _("修改备案条件"),
-            set_terms,
+            save_filing_requirements,
             association_forms.FilingRequirementsForm,
             note=_("对全街道生效，连同文件依据一起公开。"),
             button=_("保存"),
@@ -104,7 +104,7 @@ def build_association_listing(request: Request) -> Listing:
     current = Q(group__memberships__ends_on=None, group__memberships__person__left_on=None)
     places = list(list_permitted_places(by, RUN))
 
-    def search(rows: QuerySet[Association], words: str) -> QuerySet[Association]:
+    def search_associations(rows: QuerySet[Association], words: str) -> QuerySet[Association]:
         return rows.filter(
             Q(pk__in=queries.list_visible_associations(by, "desk", words=words)) | Q(thread__number__icontains=words)
         )
@@ -136,7 +136,7 @@ def build_association_listing(request: Request) -> Listing:
             ListTab(_("已备案或登记"), "?state=filed&state=registered"),
         ],
         filters=[
-            SearchFilter(_("名称或编号"), apply=search, storable=True),
+            SearchFilter(_("名称或编号"), apply=search_associations, storable=True),
             ChoiceFilter(
                 "state", _("状态"), [(name, word) for name, (word, _style) in STATES.items()], apply=_filter_states
             ),

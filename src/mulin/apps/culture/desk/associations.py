@@ -70,7 +70,7 @@ def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRu
     state, build = row.state, partial(Action, group=_("备案和状态"))
     staff, files = by.can(RUN, row.group.place_path), by.can(FILE, row.group.place_path)
 
-    def file(label: Text, step: str, **options: Any) -> Action:
+    def build_filing_action(label: Text, step: str, **options: Any) -> Action:
         return build(
             label,
             lambda sent: actions.record_association_filing(step=step, **sent.cleaned_data, **how),
@@ -107,7 +107,7 @@ def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRu
         ),
     }
     if files:
-        found["file"] = file(
+        found["file"] = build_filing_action(
             _("审核备案"), associations.FILED, offered=state == associations.IDEA, button=_("备案通过")
         )
         found["back"] = build(
@@ -118,7 +118,7 @@ def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRu
             note=_("负责人会收到通知，补齐后可以再申请。"),
             icon="undo-2",
         )
-        found["register"] = file(
+        found["register"] = build_filing_action(
             _("录入民政登记"), associations.REGISTERED, offered=state in {associations.IDEA, associations.FILED}
         )
     if files or staff:
@@ -186,21 +186,21 @@ def _build_member_actions(row: Association, by: Viewer, members: list[Person]) -
 def _build_money_actions(row: Association, by: Viewer, lines: list[Money], year: dict[str, Any]) -> dict[str, Action]:
     now, build = timezone.now(), partial(Action, group=_("经费"))
 
-    def pay(form: MoneyForm) -> None:
+    def record_money_line(form: MoneyForm) -> None:
         money.record_money_lines(row.thread, [form.build_money_line()], by=by, now=now, key=form.cleaned_data["key"])
 
-    def counter(form: MoneyReversalForm) -> None:
+    def reverse_line(form: MoneyReversalForm) -> None:
         said = form.cleaned_data
         money.reverse_money_line(row.thread, said["line"], why=said["why"], by=by, now=now, key=said["key"])
 
-    def post(form: association_forms.AccountYearForm) -> str:
+    def publish_annual_account(form: association_forms.AccountYearForm) -> str:
         actions.post_annual_account(**form.cleaned_data, number=row.number, by=by, now=now)
         return reverse("culture:association_keep", args=[row.number], query=form.cleaned_data)
 
     return {
         "pay": build(
             _("登记收支"),
-            pay,
+            record_money_line,
             partial(MoneyForm, kinds=KINDS),
             offered=row.state != associations.CLOSED or by.can(RUN, row.group.place_path),
             note=_("一场活动的钱记在那场活动里，这里会算上，不用再记。"),
@@ -208,7 +208,7 @@ def _build_money_actions(row: Association, by: Viewer, lines: list[Money], year:
         ),
         "counter": build(
             _("冲销"),
-            counter,
+            reverse_line,
             partial(MoneyReversalForm, rows=lines),
             offered=bool(money.list_unreversed_lines(lines)),
             note=_("原记录和冲销原因都公开。"),
@@ -216,7 +216,7 @@ def _build_money_actions(row: Association, by: Viewer, lines: list[Money], year:
         ),
         "post": build(
             _("公示年度账目"),
-            post,
+            publish_annual_account,
             partial(association_forms.AccountYearForm, initial={"year": year["chosen"]}),
             offered=not year["stands"],
             note=_("这些数字立即公开并记入公开台账，随后可以打印张贴。"),

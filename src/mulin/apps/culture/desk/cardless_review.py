@@ -37,7 +37,7 @@ def check_sign_ups(request: Request, number: str) -> HttpResponse:
     rows = list(waiting.select_related("person__place", "occasion")[:MOST_ROWS])
     proposals = cardless_review_queries.match_sign_ups_to_residents(rows, row.place_path, viewer)
 
-    def run(form: CheckSignUpsForm) -> str:
+    def save_decisions(form: CheckSignUpsForm) -> str:
         done = cardless_review.resolve_unchecked_sign_ups(
             number=number, answers=form.read_answers(), by=viewer, now=now
         )
@@ -53,7 +53,7 @@ def check_sign_ups(request: Request, number: str) -> HttpResponse:
 
     action = Action(
         _("核对扫码报名"),
-        run,
+        save_decisions,
         partial(CheckSignUpsForm, proposals=proposals),
         button=_("确认"),
         note=_(

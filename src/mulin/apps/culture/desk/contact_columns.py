@@ -20,7 +20,7 @@ def build_contact_columns(activity: Activity, viewer: Viewer, now: datetime) -> 
     load_doors = cache(HomeAddressFormatter)
 
     @cache
-    def list_unwilling() -> set[int]:
+    def list_opted_out_people() -> set[int]:
         withdrawn = Consent.objects.filter(purpose=Purpose.CONTACT, withdrawn_at__isnull=False)
         theirs = withdrawn.filter(person__in=activity.sign_ups.values("person")).select_related("person")
         return {
@@ -30,14 +30,14 @@ def build_contact_columns(activity: Activity, viewer: Viewer, now: datetime) -> 
             and has_withdrawn_consent(one.person, Purpose.CONTACT, now=now, subject=one.subject)
         }
 
-    def read_door(row: SignUp) -> str:
+    def get_address(row: SignUp) -> str:
         if not (row.person and viewer.can("people.edit", row.person.place_path)):
             return ""
         return row.door if row.person.guest else load_doors().format_address(row.person.place)
 
-    def read_phone(row: SignUp) -> str:
+    def get_phone_number(row: SignUp) -> str:
         if not (row.person and viewer.can("people.edit", row.person.place_path)):
             return ""
-        return "" if row.person.pk in list_unwilling() else row.person.phone
+        return "" if row.person.pk in list_opted_out_people() else row.person.phone
 
-    return [Column(_("门牌"), read_door, shown=False), Column(_("电话"), read_phone, shown=False)]
+    return [Column(_("门牌"), get_address, shown=False), Column(_("电话"), get_phone_number, shown=False)]

@@ -89,7 +89,7 @@ def list_managed_lessons(request: Request) -> HttpResponse:
     viewer = request.viewer
     places = list_permitted_places(viewer, WRITE)
 
-    def begin(form: lesson_forms.NewLessonForm) -> str:
+    def save_new_lesson(form: lesson_forms.NewLessonForm) -> str:
         said = form.cleaned_data
         row = actions.create_lesson(
             words=form.to_lesson_content(), place=said["place"], by=viewer, now=timezone.now(), key=said["key"]
@@ -99,7 +99,7 @@ def list_managed_lessons(request: Request) -> HttpResponse:
     rows = Lesson.objects.select_related("thread", "place", "course").defer("text", "captions")
     new = Action(
         _("新建课时"),
-        begin,
+        save_new_lesson,
         partial(lesson_forms.NewLessonForm, places=places, courses=_list_selectable_courses(viewer)),
         note=_("先保存为草稿，再上传录像或录音。经他人审核后才公开。"),
         button=_("保存草稿"),
@@ -147,7 +147,7 @@ def _build_lesson_actions(row: Lesson, by: Viewer, *, waits: bool) -> dict[str, 
         "based_on": actions.compute_lesson_version(row)
     }
 
-    def whole(form: forms.Form) -> None:
+    def upload_whole_recording(form: forms.Form) -> None:
         file = form.cleaned_data["recording"]
         recording_uploads.receive_upload_chunk(
             size=file.size, mark=uuid.uuid4().hex, offset=0, data=file.chunks(), **how
@@ -167,7 +167,7 @@ def _build_lesson_actions(row: Lesson, by: Viewer, *, waits: bool) -> dict[str, 
         ),
         "upload": Action(
             _("上传录像或录音"),
-            whole,
+            upload_whole_recording,
             lesson_forms.RecordingForm,
             offered=draft,
             note=_("中断后再选同一个文件，会接着上传。"),

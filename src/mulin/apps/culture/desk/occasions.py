@@ -115,5 +115,5 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
         ),
         layout=choose_base_template(request.viewer),
     )
-    links = [*(desk.link_paste() if gap > 0 else []), *desk.link_check()]
+    links = [*(desk.list_paste_links() if gap > 0 else []), *desk.list_sign_up_check_links()]
     return serve_record(request, record, actions, next_step=next_step, links=links)

@@ -98,13 +98,13 @@ def _serve_party_page(desk: ActivityDesk, party: sign_up_lists.SignUpParty) -> H
             icon="log-out",
         ),
     }
-    parent = Link(TITLE, desk.url("sign_ups"))
+    parent = Link(TITLE, desk.build_page_url("sign_ups"))
     if head.occasion:
-        parent = Link(desk.file.row.title, desk.url("occasion", head.occasion.order))
+        parent = Link(desk.file.row.title, desk.build_page_url("occasion", head.occasion.order))
     members = [(one, _build_sign_up_state_cell(one)) for one in party.shown]
     record = Record(
         title=_("报名号 %(code)s") % {"code": head.code},
-        url=desk.url("sign_ups", code=head.code),
+        url=desk.build_page_url("sign_ups", code=head.code),
         parent=parent,
         template="culture/sign_up.html",
         facts="culture/activity_facts.html",
@@ -119,23 +119,26 @@ def _serve_party_page(desk: ActivityDesk, party: sign_up_lists.SignUpParty) -> H
 def _build_export(viewer: Viewer) -> Export | None:
     field = "contact" if viewer.can_somewhere("people.edit") else "name"
 
-    def name_people(rows: QuerySet[SignUp]) -> Disclosure:
+    def build_export_disclosure(rows: QuerySet[SignUp]) -> Disclosure:
         return Disclosure(iter_column_uuids(rows, "person__uuid"), field, gettext_noop("导出活动的报名名单"))
 
-    return Export(name_people) if viewer.grants else None
+    return Export(build_export_disclosure) if viewer.grants else None
 
 
 def _build_columns(desk: ActivityDesk, own: Column) -> list[Column]:
     """Build the columns shared by the attendee and helper lists; `own` is the draw rank or the shift."""
-    viewer, url = desk.request.viewer, desk.url("sign_ups") if desk.request.path != desk.url("sign_ups") else ""
+    viewer, url = (
+        desk.request.viewer,
+        desk.build_page_url("sign_ups") if desk.request.path != desk.build_page_url("sign_ups") else "",
+    )
 
-    def name_cell(one: SignUp) -> Cell:
+    def build_name_cell(one: SignUp) -> Cell:
         guest = one.person and one.person.guest and not one.unchecked
         marks = ((not one.first, _("同行")), (guest, pgettext_lazy("one person", "来宾")), (one.unchecked, _("未核对")))
         return Cell(one.who, f"{url}?code={one.code}", tags=tuple((word, "") for holds, word in marks if holds))
 
     columns = [
-        Column(_("姓名"), name_cell),
+        Column(_("姓名"), build_name_cell),
         Column(_("报名号"), "code", sort="code"),
         Column(_("状态"), _build_sign_up_state_cell, sort="state"),
         own,
@@ -168,7 +171,7 @@ def list_activity_helpers(request: Request, number: str) -> HttpResponse:
         columns=_build_columns(desk, Column(_("场次"), "occasion__starts_at", sort="occasion__starts_at")),
         filters=_build_filters(),
         export=_build_export(viewer),
-        links=desk.link_check(),
+        links=desk.list_sign_up_check_links(),
         layout=choose_base_template(viewer),
     )
     return serve_list(request, listing, "culture/sign_ups.html", desk.build_context("helpers"))
@@ -189,7 +192,7 @@ def list_activity_sign_ups(request: Request, number: str) -> HttpResponse:
         _("登记报名"),
         CounterSignUpForm,
         sign_ups.sign_up_party,
-        then=lambda code: desk.url("sign_ups", do="come", last=code),
+        then=lambda code: desk.build_page_url("sign_ups", do="come", last=code),
         offered=row.traits.signs_up and file.open,
         note=_("只公开报名号，不公开姓名。保存后可以打印报名条，并接着登记下一位。"),
         intro="culture/come_intro.html",
@@ -211,7 +214,7 @@ def list_activity_sign_ups(request: Request, number: str) -> HttpResponse:
         export=_build_export(viewer),
         actions={"come": come},
         primary="come",
-        links=[*(desk.link_paste() if come.offered else []), *desk.link_check()],
+        links=[*(desk.list_paste_links() if come.offered else []), *desk.list_sign_up_check_links()],
         layout=choose_base_template(request.viewer),
     )
     context = desk.build_context("sign_ups") | {"last": _find_party(desk, request.GET.get("last", ""))}

@@ -52,14 +52,14 @@ class CardlessHelpForm(CardlessForm, ShiftSignUpForm):
 
     field_order = ("shift", "name", "door", "phone")
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Offer the open shifts, and ask for the helper's own telephone instead of the counter's fields."""
         phone = self.fields["phone"]
-        super().prepare()
+        super().adapt_fields()
         self.fields.pop("who", None)
         self.fields["phone"] = phone
 
-    def arguments(self) -> dict[str, Any]:
+    def build_action_arguments(self) -> dict[str, Any]:
         """Return the cleaned data with the activity number and occasion of the chosen shift."""
         data = dict(self.cleaned_data)
         shift = data.pop("shift")

@@ -194,13 +194,13 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
 class EditActivityForm(ActivityActionForm, _DescriptionForm):
     """The form for editing an activity's description and leader."""
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Prefill the activity's current description and leader."""
         row = self.file.row
         self.initial.update({name: getattr(row, name) for name in self.WORDS})
         self.initial["leader"] = row.leader.name if row.leader else ""
 
-    def arguments(self) -> dict[str, Any]:
+    def build_action_arguments(self) -> dict[str, Any]:
         """Return the new description and leader; an unchanged name keeps the current leader."""
         same = self.cleaned_data["leader"] == self.initial["leader"]
         leader = self.file.row.leader if same else self.names.resolve_leader(self, "leader")
@@ -210,7 +210,7 @@ class EditActivityForm(ActivityActionForm, _DescriptionForm):
 class AddOccasionsForm(ActivityActionForm, _ScheduleForm):
     """The form for adding dates to an activity, prefilled from its last date."""
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Set the room choices and prefill hours, location and helpers from this or the last occasion."""
         self.order_fields(self.WHEN)
         self.set_room_choices(self.file.rooms, self.file.row.place_path)
@@ -226,7 +226,7 @@ class AddOccasionsForm(ActivityActionForm, _ScheduleForm):
                 }
             )
 
-    def arguments(self) -> dict[str, Any]:
+    def build_action_arguments(self) -> dict[str, Any]:
         """Return the planned occasions and the form token."""
         return {"when": self.list_planned_occasions(), "key": self.cleaned_data["key"]}
 
@@ -238,13 +238,13 @@ class MoveOccasionForm(AddOccasionsForm):
         label=_("调整原因（公开）"), max_length=120, required=False, help_text=_("只改帮手的人数，不用写")
     )
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Remove the weekly repetition and prefill the occasion's day."""
-        super().prepare()
+        super().adapt_fields()
         del self.fields["weeks"]
         self.initial["day"] = to_local_date(self.occasion.starts_at) if self.occasion else None
 
-    def arguments(self) -> dict[str, Any]:
+    def build_action_arguments(self) -> dict[str, Any]:
         """Return the occasion's number, its new time and place, and the reason."""
         data = self.cleaned_data
         return {
@@ -274,7 +274,7 @@ class ChangeDayForm(ActivityActionForm, _RoomChoiceForm):
     to = DayField(label=_("新日期"), required=False)
     why = forms.CharField(label=_("原因（公开）"), max_length=120)
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Offer the days that still have an occasion that can be changed."""
         self.order_fields(["day", "how", "to", "room", "why"])
         self.set_room_choices(self.file.rooms, self.file.row.place_path, _("场地不变"))
@@ -286,7 +286,7 @@ class ChangeDayForm(ActivityActionForm, _RoomChoiceForm):
             [*((str(day), formatting.format_day_with_weekday(day)) for day in days), (self.ALL, _("还没办的全部"))],
         )
 
-    def arguments(self) -> dict[str, Any]:
+    def build_action_arguments(self) -> dict[str, Any]:
         """Return the move or cancellation; cancelling must be chosen, never inferred from empty fields."""
         data, room = self.cleaned_data, self.rooms.get(self.cleaned_data["room"])
         moved = bool(data["to"] or room)
@@ -307,7 +307,7 @@ class PlaceCountsForm(ActivityActionForm):
         help_text=_("少留的，按次序给候补的人"),
     )
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Prefill the current numbers of places."""
         self.initial.update({"places": self.file.row.places, "kept": self.file.row.kept})
 
@@ -317,7 +317,7 @@ class SignUpDeadlineForm(ActivityActionForm):
 
     closes_at = MomentField(label=_("报名截止时间"), help_text=_("最晚在头一次的前一天"))
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Prefill the current sign-up deadline."""
         self.initial["closes_at"] = self.file.row.closes_at
 
@@ -336,7 +336,7 @@ class ActivityMoneyForm(ActivityActionForm, money_forms.MoneyForm):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, kinds=MONEY_KINDS, **kwargs)
 
-    def arguments(self) -> dict[str, Any]:
+    def build_action_arguments(self) -> dict[str, Any]:
         """Return the line of money and the form token."""
         return {
             "sums": [replace(self.build_money_line(), planned=self.cleaned_data["planned"])],
@@ -351,7 +351,7 @@ class ReverseMoneyForm(ActivityActionForm, money_forms.MoneyReversalForm):
         own = [row for row in file.money if row.thread_id == file.row.thread_id]
         super().__init__(*args, file=file, rows=own, **kwargs)
 
-    def arguments(self) -> dict[str, Any]:
+    def build_action_arguments(self) -> dict[str, Any]:
         """Return the line to reverse, the reason and the form token."""
         return {"uuid": self.cleaned_data["line"], "why": self.cleaned_data["why"], "key": self.cleaned_data["key"]}
 
@@ -363,6 +363,6 @@ class OutcomeForm(ActivityActionForm):
         _("活动总结"), MAX_TEXT_LENGTH, 4, required=True, help_text=_("人数、时间和钱会自己算出来，不用写")
     )
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Prefill the activity's current outcome."""
         self.initial["outcome"] = self.file.row.outcome

@@ -41,7 +41,7 @@ class _ParticipantForm(ActivityActionForm):
         """Return whether the viewer may sign up other people."""
         return self.runs or self.viewer.can_somewhere(RUN_PERMISSION)
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Ask for a name only if the viewer may sign up other people."""
         if not self.for_others:
             del self.fields["who"], self.fields["phone"]
@@ -80,9 +80,9 @@ class SignUpForm(_ParticipantForm):
         help_text=gettext_lazy("勾上的还参加今天夜里的抽签；不勾就排在候补的最后。"),
     )
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Remove the fields that do not apply; ask about namesakes only after a first submission."""
-        super().prepare()
+        super().adapt_fields()
         if not (self.runs and self.file.row.kept):
             del self.fields["kept"]
         if not (self.for_others and self.is_bound):
@@ -90,7 +90,7 @@ class SignUpForm(_ParticipantForm):
         if not can_add_paper_to_draw(self.file.row, self.viewer, self.file.now):
             del self.fields["on_paper"]
 
-    def arguments(self) -> dict[str, Any]:
+    def build_action_arguments(self) -> dict[str, Any]:
         """Return the party, beginning with the person who signs up, and the chosen options."""
         data = self.cleaned_data
         party = [self.resolve_participant(), *self.names.resolve_names(data["others"], strangers=False)]
@@ -102,9 +102,9 @@ class SignUpForm(_ParticipantForm):
 class CounterSignUpForm(SignUpForm):
     """The sign-up form of the counter's own page, where names are typed one after another."""
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Put the cursor in the name field."""
-        super().prepare()
+        super().adapt_fields()
         self.fields["who"].widget.attrs["autofocus"] = True
 
 
@@ -135,9 +135,9 @@ class ShiftSignUpForm(_ParticipantForm):
         help_text=gettext_lazy("事先报在纸上、现在补录的才填。已经录过点名册的，请再到点名册里标上。"),
     )
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Offer the open shifts; one that was filled meanwhile is refused by the action, with the reason."""
-        super().prepare()
+        super().adapt_fields()
         if (
             self.occasion
             and self.occasion.starts_at <= self.file.now
@@ -167,7 +167,7 @@ class ShiftSignUpForm(_ParticipantForm):
     def _format_shift_label(self, slot: ProgrammeSlot) -> str:
         return slot.row.hours if slot.activity is self.file.row else f"{slot.row.hours} {slot.activity.title}"
 
-    def arguments(self) -> dict[str, Any]:
+    def build_action_arguments(self) -> dict[str, Any]:
         """Return the helper and the shift; the shift of a part is booked under that part's number."""
         said = {"people": [self.resolve_participant()], "key": self.cleaned_data["key"]}
         if self.occasion:
@@ -189,7 +189,7 @@ class AttendanceForm(ActivityActionForm):
     signed = forms.BooleanField(required=False)
     based_on = forms.CharField(widget=forms.HiddenInput, required=False, max_length=40)
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Prefill the recorded attendance and remove the fields that do not apply."""
         assert self.occasion is not None  # noqa: S101 - a roll is of one occasion
         row = self.file.row
@@ -218,7 +218,7 @@ class AttendanceForm(ActivityActionForm):
             line.mark = sent if sent in (attendance.THERE, attendance.AWAY, attendance.EXCUSED) else line.mark
         return found
 
-    def arguments(self) -> dict[str, Any]:
+    def build_action_arguments(self) -> dict[str, Any]:
         """Return who attended and who was excused, refusing if a signed-up person is unmarked.
 
         An absence costs lottery tickets, so it is never assumed.

@@ -144,9 +144,9 @@ class ActivityActionForm(forms.Form):
         super().__init__(*args, **kwargs)
         self.file, self.viewer, self.runs, self.occasion = file, viewer, runs, occasion
         self.names = NameResolver(viewer, file.row, runs=runs)
-        self.prepare()
+        self.adapt_fields()
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Adapt the fields to this activity; subclasses override this hook."""
 
     def set_choices(self, name: str, choices: list[tuple[Any, Any]]) -> None:
@@ -155,6 +155,6 @@ class ActivityActionForm(forms.Form):
         if isinstance(field, forms.ChoiceField):
             field.choices = choices
 
-    def arguments(self) -> dict[str, Any]:
+    def build_action_arguments(self) -> dict[str, Any]:
         """Return the cleaned data as keyword arguments for the action."""
         return dict(self.cleaned_data) | ({"order": self.occasion.order} if self.occasion else {})

@@ -60,14 +60,14 @@ def list_lessons(request: Request) -> HttpResponse:
 def build_player_context(row: Lesson, *, desk: bool = False) -> dict[str, Any]:
     """Return the URLs of a lesson's video and audio; without a proxy only staff get the video, for review."""
 
-    def own(name: str) -> str:
+    def get_direct_file_url(name: str) -> str:
         there = recording_storage.get_recording_size(getattr(row, name))
         return reverse("culture:lesson_file", args=[row.number, name]) if there else ""
 
     return {
         "lesson": row,
-        "film": recording_storage.get_recording_url(row.film) or (own("film") if desk else ""),
-        "sound": recording_storage.get_recording_url(row.sound) or own("sound"),
+        "film": recording_storage.get_recording_url(row.film) or (get_direct_file_url("film") if desk else ""),
+        "sound": recording_storage.get_recording_url(row.sound) or get_direct_file_url("sound"),
         "sound_size": recording_storage.get_recording_size(row.sound),
     }
 

@@ -55,7 +55,7 @@ class ActivityPageForms:
         if form.is_valid():
             with refusal_as_form_error(form):
                 how = {"number": self.file.row.number, "by": request.viewer, "now": self.file.now}
-                self.result = self.offers[do][2](**how | form.arguments())
+                self.result = self.offers[do][2](**how | form.build_action_arguments())
                 return True
         return False
 

@@ -34,7 +34,7 @@ def record_opinion(
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
             room.apply_entry(
-                "opinion_given", {"item": item, "seat": str(seat), "side": side, "text": room.seal_text(said)}
+                "opinion_given", {"item": item, "seat": str(seat), "side": side, "text": room.store_erasable_text(said)}
             )
         return Opinion.objects.get(uuid=room.act)
 

@@ -44,17 +44,17 @@ def resolution_transaction(
     Without `check_permission` the caller checks who may act.
     """
 
-    def lock(writer: RegisterWriter) -> ResolutionTransaction:
+    def lock_resolution(writer: RegisterWriter) -> ResolutionTransaction:
         row = lock_row_or_404(Resolution, "thread", "meeting__thread", thread__number=number)
         state = rules.compute_resolution_state(writer.list_thread_entries(row.thread))
         assert state is not None  # noqa: S101  the row exists only behind its first entry
         return ResolutionTransaction(writer, state, row)
 
-    def authorize(held: ResolutionTransaction) -> None:
+    def require_resolution_permission(held: ResolutionTransaction) -> None:
         require_permission_at(by, "meeting.call", held.row.place_path)
 
-    check = authorize if check_permission else None
-    with action_transaction(lock, check, by=by, now=now, key=key, default_result=number) as held:
+    check = require_resolution_permission if check_permission else None
+    with action_transaction(lock_resolution, check, by=by, now=now, key=key, default_result=number) as held:
         yield held
         if not held.is_replay:
             save_resolution_rows(held)

@@ -53,7 +53,7 @@ class RoomTransaction(FoldedTransaction[Room]):
         self.outer.lines.append(entry)
         self.rows |= save_room_rows(self.outer.meeting, before, self.state, self.rows)
 
-    def seal_text(self, text: str) -> dict[str, Any] | None:
+    def store_erasable_text(self, text: str) -> dict[str, Any] | None:
         """Store a text as an erasable row and return its reference for an entry, or None if the text is empty."""
         if not text:
             return None

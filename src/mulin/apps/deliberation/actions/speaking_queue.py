@@ -53,7 +53,9 @@ def record_speech(
         if not room.is_replay:
             require_agenda_item(room.outer.state, item)
             fact = {"item": item, "seat": str(seat), "side": side, "seconds": seconds}
-            room.apply_entry("spoken", {**fact, "speech": str(speech) if speech else "", "gist": room.seal_text(said)})
+            room.apply_entry(
+                "spoken", {**fact, "speech": str(speech) if speech else "", "gist": room.store_erasable_text(said)}
+            )
         return room.get_row(Speech, speech or room.act)
 
 

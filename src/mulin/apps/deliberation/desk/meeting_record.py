@@ -53,7 +53,7 @@ def _build_minutes_actions(held: MeetingFollowUp, by: Viewer) -> dict[str, Actio
     def build_form(data: Any = None, files: Any = None) -> MinutesForm:
         return MinutesForm(data, files, initial={"text": held.text() if data is None else "", "based_on": version})
 
-    def confirm(form: ConfirmMinutesForm) -> None:
+    def save_confirmation(form: ConfirmMinutesForm) -> None:
         data = form.cleaned_data
         data |= {name: [UUID(one) for one in data[name]] for name in ("signed", "refused")}
         meetings.confirm_minutes(number=number, by=by, now=held.now, **data)
@@ -81,7 +81,7 @@ def _build_minutes_actions(held: MeetingFollowUp, by: Viewer) -> dict[str, Actio
         ),
         "confirm": Action(
             _("确认纪要"),
-            confirm,
+            save_confirmation,
             lambda *sent: ConfirmMinutesForm(
                 *sent,
                 seats=[seat for seat in held.seats if str(seat.uuid) in held.state.attendees],
@@ -125,19 +125,19 @@ def _build_minutes_actions(held: MeetingFollowUp, by: Viewer) -> dict[str, Actio
 def _build_post_meeting_actions(held: MeetingFollowUp, by: Viewer) -> dict[str, Action]:
     meeting, number = held.meeting, held.meeting.thread.number
 
-    def resolve(form: CreateResolutionForm) -> str:
+    def create_resolution_from_form(form: CreateResolutionForm) -> str:
         data = form.cleaned_data | {"motion": UUID(form.cleaned_data["motion"])}
         made = actions.create_resolution(number=number, by=by, now=held.now, **data)
         return reverse("deliberation:resolution_desk", args=[made.thread.number])
 
-    def carry_on(form: FollowUpMeetingForm) -> str:
+    def create_follow_up_from_form(form: FollowUpMeetingForm) -> str:
         made = actions.create_follow_up_meeting(number=number, by=by, now=held.now, **form.cleaned_data)
         return reverse("meetings:keep", args=[made.thread.number])
 
     return _build_minutes_actions(held, by) | {
         "resolve": Action(
             _("形成决议"),
-            resolve,
+            create_resolution_from_form,
             partial(CreateResolutionForm, motions=[(str(row.uuid), row.text[:120]) for row in held.open_motions]),
             offered=bool(held.open_motions),
             note=_("决议有自己的编号和公开页面。下一步明确承办单位和办理时限。"),
@@ -147,7 +147,7 @@ def _build_post_meeting_actions(held: MeetingFollowUp, by: Viewer) -> dict[str, 
         ),
         "carry": Action(
             _("召开后续会议"),
-            carry_on,
+            create_follow_up_from_form,
             lambda *sent: FollowUpMeetingForm(
                 *sent,
                 procedures=[(one.code, one.name) for one in list_procedures_in_force(held.today) if not one.steps],

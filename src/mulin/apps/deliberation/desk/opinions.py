@@ -29,7 +29,7 @@ def _build_answer_url(request: Request, row: Opinion) -> str:
 
 
 def _build_answer_action(request: Request, meeting: Meeting, rows: list[Opinion]) -> Action:
-    def answer(form: OpinionAnswerForm) -> str:
+    def save_answer(form: OpinionAnswerForm) -> str:
         number, by, now = meeting.thread.number, request.viewer, timezone.now()
         data = {name: form.cleaned_data[name] for name in ("answer", "reason")}
         with batch_meeting_actions(number, by=by, now=now):
@@ -40,7 +40,7 @@ def _build_answer_action(request: Request, meeting: Meeting, rows: list[Opinion]
 
     return Action(
         _("答复意见"),
-        answer,
+        save_answer,
         OpinionAnswerForm,
         note=_("处理结果和理由会立即公开，不能修改。保存后接着答复下一条。"),
         success=_("答复已公开。"),

@@ -44,7 +44,7 @@ def build_paper_vote_action(
             units=list_units_for_place(meeting.place_path),
         )
 
-    def record(form: PaperVoteForm) -> str:
+    def save_paper_vote(form: PaperVoteForm) -> str:
         key = form.cleaned_data["key"]
         made = actions.record_paper_vote(number=meeting.thread.number, vote=form.build_vote(), by=by, now=now, key=key)
         # Go on to the new resolution only if no other agenda item is still waiting for a result.
@@ -53,7 +53,7 @@ def build_paper_vote_action(
 
     action = Action(
         _("登记表决结果"),
-        record,
+        save_paper_vote,
         build_form,
         offered=bool(motions and state.roll and state.notices),
         note=_("票数公开，通过的随即形成决议。会上改动了表决案、另提了动议或者有人委托参会的，请在会场里登记。"),

@@ -75,10 +75,10 @@ def list_resolutions(request: Request) -> HttpResponse:
     rows = queries.list_visible_resolutions(viewer, now=now).filter(viewer.build_scope_filter("meeting.call"))
     late = queries.list_visible_resolutions(viewer, now=now, state=queries.LATE).values("pk")
 
-    def in_states(found: QuerySet[Resolution], states: list[str]) -> QuerySet[Resolution]:
+    def filter_by_states(found: QuerySet[Resolution], states: list[str]) -> QuerySet[Resolution]:
         return found.filter(Q(state__in=states) | Q(pk__in=late) if queries.LATE in states else Q(state__in=states))
 
-    def of_units(found: QuerySet[Resolution], units: list[str]) -> QuerySet[Resolution]:
+    def filter_by_units(found: QuerySet[Resolution], units: list[str]) -> QuerySet[Resolution]:
         return found.filter(pk__in=Duty.objects.filter(owner__uuid__in=units).values("resolution"))
 
     running = [(STATUS[state][0], [state]) for state in (State.PASSED, State.POSTED, State.IN_FORCE, State.DELIVERED)]
@@ -90,12 +90,12 @@ def list_resolutions(request: Request) -> HttpResponse:
         rows=rows.prefetch_related("duties__owner"),
         views=[
             *meetings.build_state_views(rows, running),
-            ListTab(_("逾期"), f"?state={queries.LATE}", in_states(rows, [queries.LATE]).count()),
+            ListTab(_("逾期"), f"?state={queries.LATE}", filter_by_states(rows, [queries.LATE]).count()),
         ],
         filters=[
             SearchFilter(_("内容或编号"), ["text", "thread__number"], storable=True),
-            ChoiceFilter("state", _("状态"), states, apply=in_states),
-            ChoiceFilter("unit", _("承办单位"), [(unit.uuid, unit.title) for unit in units], apply=of_units),
+            ChoiceFilter("state", _("状态"), states, apply=filter_by_states),
+            ChoiceFilter("unit", _("承办单位"), [(unit.uuid, unit.title) for unit in units], apply=filter_by_units),
             *build_exact_place_filters(viewer, "meeting.call"),
             DateFilter(_("通过日期"), "passed_at__date"),
         ],

@@ -87,7 +87,7 @@ def _build_resolution_actions(held: ResolutionPage, by: Viewer) -> dict[str, Act
     matters = [(thread.number, f"{thread.number} {thread.title}"[:80]) for thread in held.matters]
     action = partial(Action, group=_("办理"))
 
-    def post(form: PostResolutionForm) -> None:
+    def save_posting(form: PostResolutionForm) -> None:
         photo = form.cleaned_data.pop("photo")
         actions.post_resolution(photo=photo.read() if photo else None, **how, **form.cleaned_data)
 
@@ -110,7 +110,7 @@ def _build_resolution_actions(held: ResolutionPage, by: Viewer) -> dict[str, Act
         ),
         "post": action(
             _("张贴公示"),
-            post,
+            save_posting,
             PostResolutionForm,
             offered=unposted and bool(duties),
             note=_("公示期从张贴当天算起，分工从此不能修改。位置和照片会公开。"),

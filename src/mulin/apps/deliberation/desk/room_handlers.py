@@ -23,22 +23,22 @@ from mulin.core.refusals import Refusal
 
 
 def _handle_sign_out(sent: SubmittedAct) -> ActResult:
-    row = meetings.sign_out_attendee(seat=sent.seat(), **sent.how)
+    row = meetings.sign_out_attendee(seat=sent.resolve_seat_id(), **sent.how)
     return ActResult(_("%(name)s 走了。") % {"name": row.name})
 
 
 def _handle_attendee_return(sent: SubmittedAct) -> ActResult:
-    row = meetings.record_attendee_return(seat=sent.seat(), **sent.how)
+    row = meetings.record_attendee_return(seat=sent.resolve_seat_id(), **sent.how)
     return ActResult(_("%(name)s 回来了。") % {"name": row.name})
 
 
 def _handle_take_chair(sent: SubmittedAct) -> ActResult:
-    meetings.record_meeting_chair(seat=sent.seat(), **sent.how)
+    meetings.record_meeting_chair(seat=sent.resolve_seat_id(), **sent.how)
     return ActResult(_("主持人已记录。"))
 
 
 def _handle_recusal(sent: SubmittedAct) -> ActResult:
-    meetings.record_attendee_recusal(seat=sent.seat(), order=sent.item, **sent.how)
+    meetings.record_attendee_recusal(seat=sent.resolve_seat_id(), order=sent.item, **sent.how)
     return ActResult(_("已登记回避，这个议题表决时不算这位。"))
 
 
@@ -58,10 +58,10 @@ def _handle_contribution(sent: SubmittedAct) -> ActResult:
     how = data["how"] or (data["usual"] or "speech" if data["words"] else "hand")
     side = data["side"] or Side.ASK
     if how == "remark":
-        who = sent.seat() if data["seat"] or data["who"] else None
+        who = sent.resolve_seat_id() if data["seat"] or data["who"] else None
         row = actions.record_remark(item=item, seat=who, words=data["words"], **sent.how)
         return ActResult(_("已登记为诉求 %(number)s。") % {"number": row.number})
-    seat = sent.seat()
+    seat = sent.resolve_seat_id()
     if how == "hand":
         actions.request_floor(item=item, seat=seat, side=side, **sent.how)
         return ActResult(_("排上队了。"))
@@ -106,13 +106,13 @@ def _get_target_motion_id(sent: SubmittedAct) -> UUID:
 
 
 def _handle_propose_motion(sent: SubmittedAct) -> ActResult:
-    who = sent.seat() if sent.data["seat"] or sent.data["who"] else None
+    who = sent.resolve_seat_id() if sent.data["seat"] or sent.data["who"] else None
     actions.propose_motion(item=sent.item, text=sent.data["text"], mover=who, amends=sent.data["motion"], **sent.how)
     return ActResult(_("动议已记录，等待附议。"))
 
 
 def _handle_second_motion(sent: SubmittedAct) -> ActResult:
-    actions.second_motion(motion=_get_target_motion_id(sent), seat=sent.seat(), **sent.how)
+    actions.second_motion(motion=_get_target_motion_id(sent), seat=sent.resolve_seat_id(), **sent.how)
     return ActResult(_("有人附议了。"))
 
 
@@ -163,7 +163,7 @@ def _handle_ballot_correction(sent: SubmittedAct) -> ActResult:
 def _handle_appraisal(sent: SubmittedAct) -> ActResult:
     data = sent.data
     answers = {name: data[name] for name in ("duty", "heard", "solved", "satisfied")}
-    actions.record_appraisal(item=sent.item, seat=sent.seat(), **answers, **sent.how)
+    actions.record_appraisal(item=sent.item, seat=sent.resolve_seat_id(), **answers, **sent.how)
     return ActResult(_("评议已记录。"))
 
 

@@ -168,7 +168,7 @@ def handle_unit_sign_in(sent: SubmittedAct) -> ActResult:
 
 def handle_proxy_sign_in(sent: SubmittedAct) -> ActResult:
     """Sign in an absent person on the meeting's list as represented by an attendee."""
-    seat, wanted = sent.meeting.attendance.get(uuid=sent.seat()), build_name_key(sent.data["absent"])
+    seat, wanted = sent.meeting.attendance.get(uuid=sent.resolve_seat_id()), build_name_key(sent.data["absent"])
     found = [line for line in sent.meeting.roll.select_related("person") if build_name_key(line.name) == wanted]
     # Among namesakes on the list, prefer the one who lives at the proxy's address.
     at_home = [line for line in found if line.person and seat.person and line.person.place_id == seat.person.place_id]

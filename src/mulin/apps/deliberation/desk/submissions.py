@@ -72,7 +72,7 @@ class SubmittedAct:
         """Return the number of the agenda item, or 0 for none."""
         return self.data.get("item") or 0
 
-    def seat(self) -> UUID:
+    def resolve_seat_id(self) -> UUID:
         """Return the uuid of the seat that the form names, directly or by the attendee's name or number."""
         if self.data.get("seat"):
             return UUID(str(self.data["seat"]))

@@ -33,7 +33,7 @@ def answer_meeting_invitation(request: Request, uuid: UUID) -> HttpResponse:
     meeting, number = row.meeting, row.meeting.thread.number
     when = meeting.starts_at.isoformat() if meeting.starts_at else ""
 
-    def answer(form: InvitationAnswerForm) -> None:
+    def save_answer(form: InvitationAnswerForm) -> None:
         # The form carries the start time it showed, so nobody accepts a meeting that has since been moved.
         require(request.POST.get("when", when) == when, _("您打开以后，开会的时间改了。请看过新的时间再答复。"))
         answer_invitation(number=number, invited=uuid, by=by, now=now, **form.cleaned_data)
@@ -49,7 +49,7 @@ def answer_meeting_invitation(request: Request, uuid: UUID) -> HttpResponse:
     )
     action = Action(
         _("答复会议邀请"),
-        answer,
+        save_answer,
         partial(InvitationAnswerForm, initial={"answer": row.answer}),
         note=_("答复会显示在会议的公开页面上。"),
         success=_("答复已登记。"),

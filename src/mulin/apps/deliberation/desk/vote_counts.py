@@ -52,7 +52,7 @@ def _build_count_correction_action(request: Request, read: MeetingRecord, motion
     initial = {f"{one.channel}_{name}": getattr(one, name) for one in counts for name in COUNT_FIELD_LABELS}
     initial |= {name: sum(getattr(one, name) for one in counts) for name in ("area", "area_yes")}
 
-    def correct(form: CountCorrectionForm) -> None:
+    def save_correction(form: CountCorrectionForm) -> None:
         data, by, now = form.cleaned_data, request.viewer, timezone.now()
         facts = {name: data[name] for name in ("counts", "reason", "based_on", "act")}
         try:
@@ -67,7 +67,7 @@ def _build_count_correction_action(request: Request, read: MeetingRecord, motion
 
     return Action(
         _("更正票数"),
-        correct,
+        save_correction,
         partial(CountCorrectionForm, initial=initial, channels=vote_counts.get_meeting_procedure(read.held).channels),
         note=_("更正前后的票数都会公开。已公布的纪要和已张贴的结果，需要另行修改。"),
         success=_("票数已更正。"),

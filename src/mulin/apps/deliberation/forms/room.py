@@ -145,17 +145,17 @@ class CountForm(ActForm):
         """Build a `ChannelCount` for each voting method that has a figure."""
         data = self.cleaned_data
 
-        def given(channel: str, name: str) -> int:
+        def get_figure(channel: str, name: str) -> int:
             return data.get(f"{channel}_{name}") or 0
 
         data["counts"] = [
             ChannelCount(
                 channel,
-                yes=given(channel, "yes"),
-                no=given(channel, "no"),
-                abstain=given(channel, "abstain"),
-                invalid=given(channel, "invalid"),
-                issued=None if channel == "hand" else given(channel, "issued"),
+                yes=get_figure(channel, "yes"),
+                no=get_figure(channel, "no"),
+                abstain=get_figure(channel, "abstain"),
+                invalid=get_figure(channel, "invalid"),
+                issued=None if channel == "hand" else get_figure(channel, "issued"),
             )
             for channel in CHANNELS
             if any(data.get(f"{channel}_{name}") is not None for name in COUNT_FIELD_LABELS)

@@ -192,7 +192,7 @@ def _apply_commitment_delivered(state: Resolution, said: MeetingEntry) -> Resolu
 def _build_matter_transition(where: str) -> Callable[[Resolution, MeetingEntry], Resolution]:
     """Return the transition that records a matter's new state on a resolution."""
 
-    def move(state: Resolution, said: MeetingEntry) -> Resolution:
+    def apply_matter_state(state: Resolution, said: MeetingEntry) -> Resolution:
         number = said.payload["number"]
         require(number in state.matters, _("决议里没有这件事。"))
         require(state.state in {"in_force", "delivered", "evaluated"}, _("决议还没有生效。"))
@@ -204,7 +204,7 @@ def _build_matter_transition(where: str) -> Callable[[Resolution, MeetingEntry],
         after = replace(state, duties=duties, matters={**state.matters, number: stands})
         return _advance_if_complete(replace(after, state="in_force") if where == "reopened" else after)
 
-    return move
+    return apply_matter_state
 
 
 def _apply_resolution_revoked(state: Resolution, said: MeetingEntry) -> Resolution:

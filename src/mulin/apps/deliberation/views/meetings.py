@@ -61,7 +61,7 @@ def show_public_meeting(request: Request, number: str) -> HttpResponse:
         return redirect("deliberation:meeting", number)
 
     # This part is cached for all visitors, so it is drawn as an anonymous visitor sees it.
-    def draw() -> SafeString:
+    def render_meeting_summary() -> SafeString:
         context = {
             "meeting": row,
             "page": build_meeting_page(load_meeting_record(row), ANONYMOUS, now=now),
@@ -74,7 +74,7 @@ def show_public_meeting(request: Request, number: str) -> HttpResponse:
     may_keep = gate.has_permission(request.viewer, "keep", row)
     context = {
         "meeting": row,
-        "whole": get_cached_fragment(f"meeting.{number}", draw),
+        "whole": get_cached_fragment(f"meeting.{number}", render_meeting_summary),
         "may_keep": may_keep,
         "offer": follow,
     }

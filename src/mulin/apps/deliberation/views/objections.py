@@ -35,7 +35,7 @@ def submit_resolution_objection(request: Request, number: str) -> HttpResponse:
     worker = by.can("voice.record", row.place_path)
     kind = CounterObjectionForm if worker else OwnObjectionForm if by.person else VisitorObjectionForm
 
-    def act(form: OwnObjectionForm) -> None:
+    def save_objection(form: OwnObjectionForm) -> None:
         data, sender = form.cleaned_data, by.ref or rate_limits.get_client_ip(request)
         if not worker and not rate_limits.consume_attempt(
             f"object:{sender}", limit=MAX_OBJECTIONS_PER_DAY, window=timedelta(days=1), now=now
@@ -59,9 +59,9 @@ def submit_resolution_objection(request: Request, number: str) -> HttpResponse:
         back = "deliberation:resolution_desk" if gate.has_permission(by, "keep", row) else "deliberation:resolution"
         subject = ActionSubject(title=Truncator(row.text).chars(40), url=reverse(back, args=[number]), number=number)
         note = _("原话和姓名不公开，答复公开。答复以前，决议不能生效。")
-        return serve_action(request, subject, Action(_("登记异议"), act, kind, note=note, success=""))
+        return serve_action(request, subject, Action(_("登记异议"), save_objection, kind, note=note, success=""))
     form = kind(request.POST or None)
-    if submit_form_action(form, lambda _data: act(form)):
+    if submit_form_action(form, lambda _data: save_objection(form)):
         return redirect("deliberation:resolution", number)
     context = {"resolution": row, "form": form}
     return render(request, "deliberation/object.html", context, status=INVALID_FORM_STATUS if form.is_bound else 200)

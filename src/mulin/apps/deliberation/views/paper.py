@@ -54,7 +54,7 @@ class PrintoutRequest:
         text = self.query.get("n", "")
         return min(max(int(text), 1), MAX_COPIES) if text.isascii() and text.isdecimal() and len(text) < 6 else usual
 
-    def voters(self) -> int:
+    def count_voters(self) -> int:
         """Return the number of voters present or, if there are none, the number entitled to attend."""
         state = self.page.state
         there = (
@@ -115,7 +115,7 @@ def _build_requested_option_ballots(asked: PrintoutRequest) -> PrintoutPieces:
         raise Http404
     ticked = lists.get(asked.query.get("item"), [*lists.values()][-1])
     return room.build_option_ballots(
-        asked.page, asked.frame, ticked, count=asked.get_copy_count(min(MAX_COPIES, asked.voters() or 24))
+        asked.page, asked.frame, ticked, count=asked.get_copy_count(min(MAX_COPIES, asked.count_voters() or 24))
     )
 
 
@@ -148,7 +148,7 @@ PAPERS: dict[str, MeetingPrintoutType] = {
         _("表决票"),
         "ballot",
         lambda asked: room.build_motion_ballots(
-            asked.page, asked.frame, asked.motion(), count=asked.get_copy_count(asked.voters() or 24)
+            asked.page, asked.frame, asked.motion(), count=asked.get_copy_count(asked.count_voters() or 24)
         ),
         kept=True,
     ),

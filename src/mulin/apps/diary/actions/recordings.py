@@ -27,7 +27,7 @@ def _run_conversion_job(work: JobRun) -> None:
     row = rows.first()
     if row is None or work.cursor.get("converted"):
         return
-    with work.held():
+    with work.keep_lease_alive():
         converted = audio.convert_to_aac(bytes(row.sound))
     if converted:
         with work.step(converted=True):

@@ -87,12 +87,12 @@ def _build_resolution_cell(today: date, entry: DiaryEntry) -> Cell:
 def build_entry_columns(today: date) -> list[Column]:
     """Build the list columns of a diary, the viewer's own or a colleague's."""
 
-    def show_place(entry: DiaryEntry) -> Cell:
+    def build_place_cell(entry: DiaryEntry) -> Cell:
         return Cell(entry.door or entry.place.title, note=_("、").join(one.name for one in entry.people.all()))
 
     return [
         Column(_("情况记录"), _build_entry_link_cell),
-        Column(_("地点 / 居民"), show_place),
+        Column(_("地点 / 居民"), build_place_cell),
         Column(_("时间"), "heard_at", sort="heard_at"),
         Column(_("处理情况"), partial(_build_resolution_cell, today)),
     ]
@@ -155,7 +155,7 @@ def list_diary_follow_ups(request: Request) -> HttpResponse:
     viewer, today = request.viewer, to_local_date(timezone.now())
     rows = queries.select_open_diary_items(viewer)
 
-    def show_button(row: queries.DueDiaryItem) -> Cell:
+    def build_done_button(row: queries.DueDiaryItem) -> Cell:
         if row.thing:
             return Cell(_("已办好"), post=reverse("diary:done", args=[row.entry.uuid, row.thing.uuid]))
         return Cell(_("已跟进"), post=reverse("diary:followed", args=[row.entry.uuid]))
@@ -174,7 +174,7 @@ def list_diary_follow_ups(request: Request) -> HttpResponse:
             Column(_("地点"), lambda row: row.entry.door or row.entry.place.title),
             Column(_("类型"), lambda row: Cell(Way.WATCHED.label, note=row.thing.whom) if row.thing else _("跟进")),
             Column(_("时限"), lambda row: build_due_cell(row.on, today)),
-            Column(_("操作"), show_button),
+            Column(_("操作"), build_done_button),
         ],
         export=None,
         empty=_("没有待跟进的事项"),

@@ -87,13 +87,13 @@ def _build_entry_actions(request: Request, entry: DiaryEntry, now: datetime) -> 
 
     recorded = DiaryRecording.objects.filter(entry=entry)
 
-    def settle(form: ResolutionForm) -> None:
+    def record_resolution(form: ResolutionForm) -> None:
         data = form.cleaned_data
         actions.record_diary_resolution(
             settled=Resolution(data["way"], data["what"], data["whom"], data["due_on"]), key=data["key"], **own
         )
 
-    def tag(form: TagForm) -> None:
+    def tag_people(form: TagForm) -> None:
         chosen, household = form.cleaned_data["person"], form.cleaned_data["household"]
         actions.tag_diary_entry(
             people=map(_parse_uuid_or_404, chosen or ()), household=household and _parse_uuid_or_404(household), **own
@@ -123,7 +123,11 @@ def _build_entry_actions(request: Request, entry: DiaryEntry, now: datetime) -> 
             draft=f"diary-add-{entry.uuid}",
         ),
         "settle": Action(
-            _("登记处理情况"), settle, ResolutionForm, note=_("限期督办的，到期会出现在您的待办里。"), icon="check"
+            _("登记处理情况"),
+            record_resolution,
+            ResolutionForm,
+            note=_("限期督办的，到期会出现在您的待办里。"),
+            icon="check",
         ),
         "follow": Action(
             _("设置跟进日期"),
@@ -134,7 +138,7 @@ def _build_entry_actions(request: Request, entry: DiaryEntry, now: datetime) -> 
         ),
         "tag": Action(
             _("关联居民"),
-            tag,
+            tag_people,
             partial(TagForm, people=people, households=households, initial=tagged),
             offered=bool(people or households),
             note=_("居民查得到日记里提到过自己，看不到内容。"),

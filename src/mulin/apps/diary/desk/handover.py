@@ -53,13 +53,13 @@ def list_diary_handovers(request: Request) -> HttpResponse:
     )
     told = get_public_actor_names([ref for row in rows for ref in (row.author, row.successor)])
 
-    def show_diary(row: DiaryHandOver) -> Cell:
+    def build_diary_cell(row: DiaryHandOver) -> Cell:
         if row.author == viewer.ref:
             return Cell(_("我的日记"))
         href = reverse("diary:handed", args=[row.author.removeprefix("login:")])
         return Cell(_("%(name)s 的日记") % {"name": told.get(row.author, "")}, href=href)
 
-    def show_button(row: DiaryHandOver) -> Cell:
+    def build_revoke_button(row: DiaryHandOver) -> Cell:
         return Cell(_("收回"), post=reverse("diary:back", args=[row.uuid])) if row.author == viewer.ref else Cell()
 
     listing = Listing(
@@ -67,10 +67,10 @@ def list_diary_handovers(request: Request) -> HttpResponse:
         parent=parent,
         rows=rows,
         columns=[
-            Column(_("日记"), show_diary),
+            Column(_("日记"), build_diary_cell),
             Column(_("接收人"), lambda row: told.get(row.successor, "")),
             Column(_("交接时间"), "at", sort="at"),
-            Column(_("操作"), show_button),
+            Column(_("操作"), build_revoke_button),
         ],
         actions={"give": action},
         primary="give",

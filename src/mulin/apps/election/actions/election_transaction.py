@@ -113,15 +113,17 @@ def election_transaction(
 ) -> Iterator[ElectionTransaction]:
     """Lock an election for somebody who runs it; without `check_permission` the caller checks who may act."""
 
-    def lock(writer: RegisterWriter) -> ElectionTransaction:
+    def lock_election(writer: RegisterWriter) -> ElectionTransaction:
         row = lock_row_or_404(Election, *ELECTION_RELATIONS, thread__number=number)
         return ElectionTransaction(writer, fold.compute_election_state(writer.list_thread_entries(row.thread)), row)
 
-    def authorize(held: ElectionTransaction) -> None:
+    def require_run_permission(held: ElectionTransaction) -> None:
         if by.ref != SYSTEM.ref:
             gate.require_permission(by, "run", held.row)
 
-    with action_transaction(lock, authorize if check_permission else None, by=by, now=now, key=key) as held:
+    with action_transaction(
+        lock_election, require_run_permission if check_permission else None, by=by, now=now, key=key
+    ) as held:
         yield held
 
 

@@ -65,7 +65,7 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
         _("批量登记提名"),
         forms.NominationsForm,
         candidate_actions.nominate_several_candidates,
-        then=desk.url("keep"),
+        then=desk.build_page_url("keep"),
         offered=wanted,
         note=note + _("有同名的、互为近亲属的，登记后点名字补记。"),
         fields="election/nominations_fields.html",
@@ -75,7 +75,7 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
         _("确定正式候选人"),
         forms.ApprovalForm,
         candidate_actions.confirm_several_candidates,
-        then=desk.url("keep"),
+        then=desk.build_page_url("keep"),
         offered=wanted and not state.recommending and any(not (one.checked or one.withdrawn) for one in rows),
         note=_("审查通过即为正式候选人，本人会收到通知。审查人公开。")
         + rules_text.describe_eligibility_criteria(state.rules),
@@ -95,7 +95,9 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
         parent=desk.parent,
         rows=rows,
         columns=[
-            Column(gettext_lazy("姓名"), lambda one: Cell(str(one.row), desk.url("candidate", one.row.order))),
+            Column(
+                gettext_lazy("姓名"), lambda one: Cell(str(one.row), desk.build_page_url("candidate", one.row.order))
+            ),
             Column(gettext_lazy("状态"), _build_state_cell),
             Column(gettext_lazy("参选职务"), "posts"),
             Column(gettext_lazy("性别"), lambda one: _("女") if one.woman else _("男"), sort="woman"),
@@ -143,7 +145,7 @@ def manage_candidate(request: Request, number: str, order: int) -> HttpResponse:
             forms.EligibilityCheckForm,
             candidate_actions.confirm_candidate_eligible,
             about=one.row,
-            then=desk.url("candidates"),
+            then=desk.build_page_url("candidates"),
             offered=live and not (state.running or one.checked or state.recommending),
             note=_("审查通过即为正式候选人，本人会收到通知。审查人公开。")
             + rules_text.describe_eligibility_criteria(state.rules),
@@ -173,7 +175,7 @@ def manage_candidate(request: Request, number: str, order: int) -> HttpResponse:
     record = Record(
         title=str(one.row),
         url=request.path,
-        parent=Link(_("候选人"), desk.url("candidates")),
+        parent=Link(_("候选人"), desk.build_page_url("candidates")),
         template="election/candidate.html",
         facts="election/candidate_facts.html",
         context=lambda: (

@@ -56,9 +56,11 @@ def _describe_history_entry(file: ElectionFile, line: EntryData) -> str:
 def list_election_history(file: ElectionFile, candidate: int | None = None) -> list[TimelineItem]:
     """Return the timeline of an election or of one candidate, leaving out rulings on single ballots."""
 
-    def keep(line: EntryData) -> bool:
+    def is_entry_shown(line: EntryData) -> bool:
         if candidate is None:
             return line.verb != "ballot_decided"
         return line.verb.startswith("candidate_") and line.payload["key"] == str(candidate)
 
-    return build_register_timeline(file.row.thread, TITLES, describe=partial(_describe_history_entry, file), keep=keep)
+    return build_register_timeline(
+        file.row.thread, TITLES, describe=partial(_describe_history_entry, file), keep=is_entry_shown
+    )

@@ -25,12 +25,14 @@ class NextStep:
 def _find_voter_list_step(desk: ElectionDesk) -> NextStep:
     file, state = desk.file, desk.file.state
     if any(one.upheld is None for one in state.list_objections.values()):
-        return NextStep(_("处理对选民名单的申诉。"), Link(_("处理申诉"), desk.url("register", do="ruling"), "scale"))
+        return NextStep(
+            _("处理对选民名单的申诉。"), Link(_("处理申诉"), desk.build_page_url("register", do="ruling"), "scale")
+        )
     if file.headcount[0] and (file.row.meeting or not state.find_first_posting_date("list") or "list" in state.stale):
         said = _("张贴选民名单。") if file.row.meeting else _("核对“选民名单”，登记齐了就打印、张贴。")
-        return NextStep(said, Link(_("登记公告张贴"), desk.url("keep", do="notice", kind="list")))
+        return NextStep(said, Link(_("登记公告张贴"), desk.build_page_url("keep", do="notice", kind="list")))
     page = "register" if file.headcount[0] or file.row.meeting or state.rules.party else "many"
-    return NextStep(_("登记选民，公布选民名单。"), Link(_("办理选民名单"), desk.url(page), "clipboard-list"))
+    return NextStep(_("登记选民，公布选民名单。"), Link(_("办理选民名单"), desk.build_page_url(page), "clipboard-list"))
 
 
 def _find_candidates_step(desk: ElectionDesk) -> NextStep:
@@ -38,9 +40,11 @@ def _find_candidates_step(desk: ElectionDesk) -> NextStep:
     waiting = any(not (one.checked or one.withdrawn) for one in state.runners.values())
     if waiting and state.rules.recommends and state.counted and not state.decided:
         party = _("把推荐结果报上级党委，登记批准的正式候选人。")
-        link = Link(_("确定正式候选人"), desk.url("candidates", do="approve"), "shield-check")
+        link = Link(_("确定正式候选人"), desk.build_page_url("candidates", do="approve"), "shield-check")
         return NextStep(party if state.rules.party else _("按得票多少审查，确定正式候选人。"), link)
-    return NextStep(_("登记提名，完成资格审查。"), Link(_("确定候选人"), desk.url("candidates"), "users-round"))
+    return NextStep(
+        _("登记提名，完成资格审查。"), Link(_("确定候选人"), desk.build_page_url("candidates"), "users-round")
+    )
 
 
 def _find_ballots_step(state: ElectionState) -> NextStep:
@@ -63,11 +67,11 @@ def _find_boxes_step(state: ElectionState, vote: Vote) -> NextStep:
 def _find_count_step(desk: ElectionDesk, vote: Vote, section: str) -> NextStep:
     if vote.tables and all(vote.tables.values()):
         return NextStep(_("还有票没有计：再设一桌，或者请监票人重新打开计错的那一桌。"), "table")
-    said, at_tables = _("唱票、计票，每桌计完由监票人确认。"), Link(_("投屏"), desk.url("wall"), "monitor")
+    said, at_tables = _("唱票、计票，每桌计完由监票人确认。"), Link(_("投屏"), desk.build_page_url("wall"), "monitor")
     if any(vote.tables[order] is None for order in vote.on_paper):
         said = _("唱票、画正字，计票单签字。两位计票人各凭口令，在自己的手机上录入合计。")
-        at_tables = Link(_("每人一张口令纸"), desk.url("paper", "seats"), "printer")
-    watch = at_tables if section == "tables" else Link(_("查看计票进度"), desk.url("tables"), "eye")
+        at_tables = Link(_("每人一张口令纸"), desk.build_page_url("paper", "seats"), "printer")
+    watch = at_tables if section == "tables" else Link(_("查看计票进度"), desk.build_page_url("tables"), "eye")
     return NextStep(said, watch if vote.tables else "table")
 
 
@@ -75,7 +79,7 @@ def _find_offices_step(desk: ElectionDesk) -> NextStep:
     state = desk.file.state
     if any(list_office_obstacles(desk.file, timezone.localdate())):
         said = _("当选的人里有人还不能上任：审查资格，或者登记退出。")
-        return NextStep(said, Link(_("确定候选人"), desk.url("candidates"), "users-round"))
+        return NextStep(said, Link(_("确定候选人"), desk.build_page_url("candidates"), "users-round"))
     if state.open_seats:
         return NextStep(_("另行选举没有选满。已当选的人可以先上任，缺额以后补选；也可以再选一次。"), "offices")
     party = _("把选举结果报上级党委，批准后张贴。")

@@ -65,7 +65,7 @@ def _build_terms_listing(request: Request, hers: set[int], **common: Any) -> Lis
         for row in list_visible_elections(by).filter(by.build_scope_filter(RUN_PERMISSION, "place__path")).reverse()
     }
 
-    def latest_cell(group: Group) -> Cell:
+    def build_latest_election_cell(group: Group) -> Cell:
         row = latest.get(group.pk)
         return (
             Cell(timezone.localdate(row.starts_at), _build_election_cell(row, hers).href)
@@ -78,7 +78,7 @@ def _build_terms_listing(request: Request, hers: set[int], **common: Any) -> Lis
         columns=[
             Column(_("组织名称"), "title", sort="place_path"),
             Column(_("任期到"), lambda group: group.until or _("未登记"), sort="until"),
-            Column(_("最近的选举"), latest_cell),
+            Column(_("最近的选举"), build_latest_election_cell),
             Column(_("状态"), lambda group: _build_phase_cell(latest.get(group.pk))),
         ],
         filters=[SearchFilter(_("组织名称"), ["name"], storable=True)],

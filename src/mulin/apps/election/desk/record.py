@@ -53,7 +53,7 @@ def list_ballot_lines(file: ElectionFile) -> list[tuple[str, int, list[str]]]:
 
 
 def _build_result_actions(desk: ElectionDesk, step: str) -> dict[str, Action]:
-    state, group, keep = desk.file.state, _("选举安排"), desk.url("keep")
+    state, group, keep = desk.file.state, _("选举安排"), desk.build_page_url("keep")
     live, seated = not state.over, any(state.seated.values())
     return {
         "notice": desk.build_notice_action(group=group),
@@ -110,22 +110,22 @@ def _build_result_actions(desk: ElectionDesk, step: str) -> dict[str, Action]:
 
 
 def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> dict[str, Action]:
-    state, day, tables = desk.file.state, desk.url("day"), desk.url("tables")
+    state, day, tables = desk.file.state, desk.build_page_url("day"), desk.build_page_url("tables")
     vote, stations = state.running, not state.rules.in_hall
     collecting = vote is not None and vote.phase == "voting"
     all_open = vote is not None and vote.boxes.keys() == state.boxes.keys()
     arranging = stations and (not vote.boxes if vote else not state.over and state.open_seats > 0)
 
-    def after_counting_papers() -> str:
+    def choose_url_after_box_opened() -> str:
         return (
             tables if get_election_file_or_404(desk.file.number, desk.request.viewer).state.phase == "counting" else day
         )
 
-    def build(*args: Any, then: str | Callable[[], str] = day, **options: Any) -> Action:
+    def build_voting_action(*args: Any, then: str | Callable[[], str] = day, **options: Any) -> Action:
         return desk.build_action(*args, then=then, group=_("投票和计票"), **options)
 
     return {
-        "box": build(
+        "box": build_voting_action(
             _("新增投票站或流动票箱"),
             election_day_forms.BoxForm,
             ballot_boxes.add_ballot_box,
@@ -133,7 +133,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             note=_("投票站会印在投票公告上。"),
             icon="plus",
         ),
-        "remove": build(
+        "remove": build_voting_action(
             _("撤销票箱"),
             election_day_forms.BoxChoiceForm,
             ballot_boxes.remove_ballot_box,
@@ -141,7 +141,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             note=_("安排在这个流动票箱的选民改到投票站投票，并会收到通知。"),
             icon="minus",
         ),
-        "print": build(
+        "print": build_voting_action(
             _("确定推荐票") if state.recommending else _("确定选票"),
             election_day_forms.PrintBallotsForm,
             ballot_boxes.record_ballots_printed,
@@ -152,7 +152,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             intro="election/ballot_lines.html",
             icon="file-text",
         ),
-        "custody": build(
+        "custody": build_voting_action(
             _("登记封箱或交接"),
             election_day_forms.CustodyForm,
             ballot_boxes.record_box_custody,
@@ -160,26 +160,26 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             note=_("封条号记入公开台账，开箱时须一致。"),
             icon="lock",
         ),
-        "papers": build(
+        "papers": build_voting_action(
             _("登记推荐票张数") if state.recommending else _("登记开箱票数"),
             election_day_forms.BallotFiguresForm,
             ballot_boxes.record_box_opened,
-            then=after_counting_papers,
+            then=choose_url_after_box_opened,
             offered=vote is not None,
             note=_("发出、写坏和剩余的张数之和须等于印数。登记有误可以重新登记。"),
             icon="vote",
         ),
-        "begin": build(
+        "begin": build_voting_action(
             _("确认票数"),
             election_day_forms.BeginCountForm,
             ballot_boxes.begin_ballot_count,
-            then=after_counting_papers,
+            then=choose_url_after_box_opened,
             offered=collecting and all_open,
             note=_("确认后开始计票。收回的票多于发出的，或参加人数不足的，本次投票无效。"),
             intro="election/papers_intro.html",
             icon="check",
         ),
-        "table": build(
+        "table": build_voting_action(
             _("设置计票桌"),
             election_day_forms.CountingTableForm,
             counting.create_counting_table,
@@ -188,7 +188,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             note=_("计票人和监票人各得一个口令，不用账号即可入座。候选人及同住的人不能参加。"),
             icon="users-round",
         ),
-        "relief": build(
+        "relief": build_voting_action(
             _("更换计票人员"),
             election_day_forms.ReplaceTableMemberForm,
             counting.replace_table_member,
@@ -198,7 +198,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             note=_("原口令立即失效，已录入的票保留。"),
             icon="user-round",
         ),
-        "void": build(
+        "void": build_voting_action(
             _("宣布这次推荐作废") if state.recommending else _("宣布这次投票作废"),
             ReasonForm,
             ballot_boxes.void_running_vote,
@@ -251,7 +251,7 @@ def serve_election_section(
     record = Record(
         title=str(file.row),
         number=file.number,
-        url=desk.url(section),
+        url=desk.build_page_url(section),
         parent=Link(_("换届选举"), reverse("election:desk")),
         template=template,
         facts="election/facts.html",
@@ -260,9 +260,9 @@ def serve_election_section(
         context=build_context,
     )
     links = [
-        Link(_("投屏"), desk.url("wall"), "monitor", group),
-        Link(_("打印申诉、提名、委托空表"), desk.url("paper", "forms"), "printer", group),
-        Link(_("预览公开页面"), desk.url("election"), "eye", group),
+        Link(_("投屏"), desk.build_page_url("wall"), "monitor", group),
+        Link(_("打印申诉、提名、委托空表"), desk.build_page_url("paper", "forms"), "printer", group),
+        Link(_("预览公开页面"), desk.build_page_url("election"), "eye", group),
     ]
     actions = _build_result_actions(desk, ahead.step) | _build_voting_actions(desk, ahead.step, seats)
     return serve_record(desk.request, record, actions | contest_actions, next_step=next_step.target, links=links)

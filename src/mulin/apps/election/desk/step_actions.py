@@ -29,7 +29,7 @@ class ElectionDesk:
     request: Request
     file: ElectionFile
 
-    def url(self, name: str, *args: object, **query: str) -> str:
+    def build_page_url(self, name: str, *args: object, **query: str) -> str:
         """Return the URL of one of the election's pages."""
         return reverse(f"election:{name}", args=[self.file.number, *args], query=query)
 
@@ -49,14 +49,14 @@ class ElectionDesk:
         """
         request, file = self.request, self.file
 
-        def run(sent: StepForm) -> str:
-            undone = step(number=file.number, by=request.viewer, now=timezone.now(), **sent.arguments())
+        def run_election_step(sent: StepForm) -> str:
+            undone = step(number=file.number, by=request.viewer, now=timezone.now(), **sent.build_action_arguments())
             if undone:
                 said = _("有 %(n)s 位没有登记上：") % {"n": len(undone)}
                 messages.warning(request, said + "".join(undone[:MAX_WARNINGS_SHOWN]))
             return then() if callable(then) else then
 
-        return Action(label, run, partial(form, file=file, viewer=request.viewer, about=about), **options)
+        return Action(label, run_election_step, partial(form, file=file, viewer=request.viewer, about=about), **options)
 
     def build_notice_action(self, **options: Any) -> Action:
         """Return the action that records a posted notice; `?kind=` preselects the notice."""
@@ -73,12 +73,12 @@ class ElectionDesk:
 
     def build_printout_link(self, label: str, name: str) -> Link:
         """Return the link to one of the election's printouts."""
-        return Link(label, self.url("paper", name), "printer", _("打印"))
+        return Link(label, self.build_page_url("paper", name), "printer", _("打印"))
 
     @property
     def parent(self) -> Link:
         """Return the link to the election's main page, as the parent of its lists."""
-        return Link(str(self.file.row), self.url("keep"))
+        return Link(str(self.file.row), self.build_page_url("keep"))
 
     def build_context(self, section: str) -> dict[str, Any]:
         """Return the template context shared by all sections of an election, including the tabs."""
@@ -89,5 +89,5 @@ class ElectionDesk:
             "day": _("选票和票箱"),
             "tables": _("计票桌"),
         }
-        sections = [(label, self.url(name), name == section) for name, label in labels.items()]
+        sections = [(label, self.build_page_url(name), name == section) for name, label in labels.items()]
         return {"file": self.file, "state": self.file.state, "number": self.file.number, "sections": sections}

@@ -60,7 +60,7 @@ def _is_register_open(file: ElectionFile) -> bool:
 
 
 def _build_register_actions(desk: ElectionDesk) -> dict[str, Action]:
-    state, objections = desk.file.state, desk.url("register", view="objections")
+    state, objections = desk.file.state, desk.build_page_url("register", view="objections")
     return {
         "objection": desk.build_action(
             _("登记申诉"),
@@ -75,7 +75,7 @@ def _build_register_actions(desk: ElectionDesk) -> dict[str, Action]:
             _("登记选民"),
             forms.VoterForm,
             voters.register_voters,
-            then=desk.url("register", do="voter"),
+            then=desk.build_page_url("register", do="voter"),
             offered=_is_register_open(desk.file) and not state.rules.by_meeting,
             note=_("保存后可以接着登记下一位。名单公布后再有改动，须重新张贴。"),
             icon="plus",
@@ -104,14 +104,14 @@ def _filter_by_voting_method(rows: QuerySet[Voter], ticked: list[str]) -> QueryS
 
 
 def _build_voters_listing(desk: ElectionDesk, **common: Any) -> Listing:
-    file, base = desk.file, desk.url("register")
+    file, base = desk.file, desk.build_page_url("register")
     rows = file.row.voters.select_related("person__place", "holder", "box").only(*VOTER_LIST_COLUMNS).order_by("-pk")
 
-    def name_cell(row: Voter) -> Cell:
+    def build_name_cell(row: Voter) -> Cell:
         gone = ((_("已迁出或去世"), "warm"),) if row.person and row.person.left_on else ()
         return Cell(row.name, f"{base}{row.uuid}/", tags=gone)
 
-    def name_voters(found: QuerySet[Voter]) -> Disclosure:
+    def build_export_disclosure(found: QuerySet[Voter]) -> Disclosure:
         people = iter_column_uuids(found, "person__uuid", "holder__person__uuid")
         return Disclosure(people, "address", gettext_noop("导出选民名单"))
 
@@ -135,13 +135,13 @@ def _build_voters_listing(desk: ElectionDesk, **common: Any) -> Listing:
     return Listing(
         rows=rows,
         columns=[
-            Column(gettext_lazy("姓名"), name_cell, sort="name"),
+            Column(gettext_lazy("姓名"), build_name_cell, sort="name"),
             Column(gettext_lazy("门牌"), "person__place__title", sort="person__place_path"),
             Column(gettext_lazy("登记依据"), lambda row: Voter.Ground(row.ground).label, sort="ground"),
             Column(gettext_lazy("投票方式"), _describe_voting_method),
         ],
         filters=[] if by_meeting else filters,
-        export=None if by_meeting else Export(name_voters),
+        export=None if by_meeting else Export(build_export_disclosure),
         empty=_("由居民代表选举，代表名单在代表会议里维护。") if by_meeting else _("还没有登记选民。"),
         **common,
     )
@@ -150,7 +150,7 @@ def _build_voters_listing(desk: ElectionDesk, **common: Any) -> Listing:
 def _build_objections_listing(desk: ElectionDesk, **common: Any) -> Listing:
     state = desk.file.state
 
-    def state_cell(row: Objection) -> Cell:
+    def build_state_cell(row: Objection) -> Cell:
         upheld = state.objections[row.order - 1].upheld
         if upheld is None:
             return Cell(_("待处理"), style="state state--waiting")
@@ -164,7 +164,7 @@ def _build_objections_listing(desk: ElectionDesk, **common: Any) -> Listing:
             Column(_("申诉内容"), lambda row: Cell(row.text.text, note=_("第 %(n)s 件") % {"n": row.order})),
             Column(_("申诉人"), "person__name"),
             Column(_("收到日期"), "on", sort="on"),
-            Column(_("状态"), state_cell),
+            Column(_("状态"), build_state_cell),
             Column(_("理由"), "ruling__text"),
             Column(_("电话"), lambda row: build_call_cell(row.person, desk.request.viewer), exported=False),
         ],
@@ -186,7 +186,7 @@ def list_election_voters(request: Request, number: str) -> HttpResponse:
         roll = Link(_("维护代表名单"), reverse("meetings:roll", args=[file.row.meeting.thread.number]), "users-round")
         links, primary = ([roll], primary or "notice") if file.headcount[0] else ([], roll)
     elif _is_register_open(file):
-        links = [Link(_("按楼栋批量登记"), desk.url("many"), "building-2")]
+        links = [Link(_("按楼栋批量登记"), desk.build_page_url("many"), "building-2")]
     papers = [desk.build_printout_link(_("选民名单"), "list")]
     papers += [desk.build_printout_link(_("委托投票名单"), "proxies")] if state.proxies else []
     papers += [desk.build_printout_link(_("申诉处理结果"), "rulings")] if state.list_objections else []
@@ -233,21 +233,21 @@ def register_voters_by_place(request: Request, number: str) -> HttpResponse:
         [(file.row.place, file.row.place.title), *voter_register.list_community_subplaces(file)],
     )
     place, title = next((pair for pair in parts if pair[0].path == request.GET.get("place")), (None, ""))
-    parent = Link(_("选民名单"), desk.url("register"))
+    parent = Link(_("选民名单"), desk.build_page_url("register"))
     if place or request.method == "POST":
         action = desk.build_action(
             _("登记这些选民"),
             forms.VotersForm,
             voters.register_voters,
             about=place,
-            then=desk.url("keep") if place == file.row.place else "",
+            then=desk.build_page_url("keep") if place == file.row.place else "",
             note=_("只登记表示参加选举的人。名单公布后再有改动，须重新张贴。"),
             intro="election/many_intro.html",
         )
         context = desk.build_context("register") | {"most": voter_register.MOST_AT_ONCE}
         subject = ActionSubject(
             title=_("按楼栋批量登记"),
-            url=desk.url("many"),
+            url=desk.build_page_url("many"),
             number=title,
             parent=parent,
             context=lambda: context,
@@ -260,7 +260,7 @@ def register_voters_by_place(request: Request, number: str) -> HttpResponse:
         parent=parent,
         rows=[UnregisteredPlaceRow(name, one.path, counts[one.path]) for one, name in parts],
         columns=[
-            Column(_("楼栋或村组"), lambda part: Cell(part.title, desk.url("many", place=part.path))),
+            Column(_("楼栋或村组"), lambda part: Cell(part.title, desk.build_page_url("many", place=part.path))),
             Column(_("未登记的成年人"), "unregistered", sort="unregistered", numeric=True),
         ],
         filters=[SearchFilter(_("楼栋或村组"), ["title"])],
@@ -311,7 +311,7 @@ def manage_voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
             forms.VoterStepForm,
             voters.remove_voter,
             about=row,
-            then=desk.url("register"),
+            then=desk.build_page_url("register"),
             offered=live,
             note=_("相关的委托一并取消。名单已公布的，须重新张贴。"),
             icon="trash-2",
@@ -320,7 +320,7 @@ def manage_voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
     record = Record(
         title=row.name,
         url=request.path,
-        parent=Link(_("选民名单"), desk.url("register")),
+        parent=Link(_("选民名单"), desk.build_page_url("register")),
         template="election/voter.html",
         facts="election/voter_facts.html",
         context=lambda: (

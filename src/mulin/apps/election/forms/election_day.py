@@ -47,12 +47,12 @@ class BoxForm(StepForm):
         help_text=_("没分到的都去第一个投票站"),
     )
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Offer the community's compounds and buildings as places to serve."""
         self.parts = {place.path: (place, title) for place, title in voter_register.list_community_subplaces(self.file)}
         self.set_choices("places", [(path, title) for path, (_place, title) in self.parts.items()])
 
-    def arguments(self) -> dict[str, Any]:
+    def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments, with the chosen paths replaced by `Place` rows."""
         return {**self.cleaned_data, "places": [self.parts[path][0] for path in self.cleaned_data.get("places", [])]}
 
@@ -62,7 +62,7 @@ class BoxChoiceForm(StepForm):
 
     box = _build_box_field()
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Offer the ballot boxes in use."""
         self.set_choices("box", [(order, self.file.boxes[order].name) for order in self.file.state.boxes])
 
@@ -72,7 +72,7 @@ class PrintBallotsForm(StepForm):
 
     printed = _build_ballot_count_field(_("印制张数"), help_text=_("多印几张，写坏了好换。印了以后，候选人就不能再加"))
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Suggest one ballot per voter plus a few spares."""
         listed = self.file.headcount[0]
         self.initial["printed"] = listed + listed // VOTERS_PER_SPARE_BALLOT + 2
@@ -101,9 +101,9 @@ class BallotFiguresForm(BoxChoiceForm):
     left = _build_ballot_count_field(_("剩余张数"))
     returned = _build_ballot_count_field(_("收回张数"), help_text=_("不展开，只数张数"))
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Drop the box and seal fields for a vote in a hall, which has one unsealed box."""
-        super().prepare()
+        super().adapt_fields()
         if self.file.state.rules.in_hall:
             del self.fields["box"], self.fields["seal"]
 
@@ -113,7 +113,7 @@ class BeginCountForm(StepForm):
 
     mixed = forms.BooleanField(label=_("各箱的票已经倒在一起混匀了"), required=False)
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Hide the question about mixing when there is only one box."""
         if len(self.file.state.boxes) == 1:
             self.fields["mixed"].widget = forms.HiddenInput()
@@ -138,9 +138,9 @@ class CountingTableForm(StepForm):
     )
     declared = _build_no_kin_declaration_field()
 
-    def arguments(self) -> dict[str, Any]:
+    def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments; a form from an earlier release names no method and means per-ballot entry."""
-        return {**super().arguments(), "on_paper": bool(self.cleaned_data["on_paper"])}
+        return {**super().build_action_arguments(), "on_paper": bool(self.cleaned_data["on_paper"])}
 
 
 class ReplaceTableMemberForm(StepForm):
@@ -151,7 +151,7 @@ class ReplaceTableMemberForm(StepForm):
     who = forms.CharField(label=_("接替人"), max_length=120, help_text=_("口令纸丢了，写原来的人，就换一个新口令"))
     declared = _build_no_kin_declaration_field()
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Offer the occupied seats."""
         said = gettext("第 %(table)s 桌 %(role)s %(name)s")
         seats = [

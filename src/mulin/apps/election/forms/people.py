@@ -32,7 +32,7 @@ class GroundForm(StepForm):
 
     ground = forms.ChoiceField(label=_("登记依据"), widget=forms.RadioSelect)
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Offer the grounds for registration that this kind of election allows."""
         self.set_choices("ground", [(one.value, one.label) for one in GROUNDS[self.file.state.rules.code]])
 
@@ -47,9 +47,9 @@ class VoterForm(GroundForm):
     of_age = _build_of_age_field()
     field_order = ["who", "ground"]
 
-    def arguments(self) -> dict[str, Any]:
+    def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments, with the voter as a list of one."""
-        data = super().arguments()
+        data = super().build_action_arguments()
         return {"people": [data.pop("who")], **data}
 
 
@@ -59,13 +59,13 @@ class VotersForm(GroundForm):
     chosen = forms.MultipleChoiceField(label=_("表示参加的居民"), required=False, widget=forms.CheckboxSelectMultiple)
     everybody = forms.BooleanField(label=_("上面的人都表示参加，全部登记"), required=False)
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Offer the place's residents who are not yet on the voter register."""
-        super().prepare()
+        super().adapt_fields()
         self.rows = voter_register.list_unregistered_residents(self.file, self.about, self.viewer) if self.about else []
         self.set_choices("chosen", [(str(one.uuid), f"{one.name} · {one.place.title}") for one in self.rows])
 
-    def arguments(self) -> dict[str, Any]:
+    def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments, with the ticked residents as `people`."""
         data = dict(self.cleaned_data)
         chosen, everybody = data.pop("chosen", []), data.pop("everybody")
@@ -75,9 +75,9 @@ class VotersForm(GroundForm):
 class VoterStepForm(StepForm):
     """A form for a step that concerns one voter."""
 
-    def arguments(self) -> dict[str, Any]:
+    def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments, adding the voter's uuid."""
-        return {**super().arguments(), "voter": self.about.uuid}
+        return {**super().build_action_arguments(), "voter": self.about.uuid}
 
 
 class ProxyForm(VoterStepForm):
@@ -87,15 +87,15 @@ class ProxyForm(VoterStepForm):
     holder = forms.CharField(label=_("受托人"), max_length=120, help_text=PERSON_HELP_TEXT)
     on = DayField(label=_("收到书面委托的日期"), initial=timezone.localdate)
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Show the deadline for proxies as help text."""
         state = self.file.state
         last = state.day - timedelta(days=state.rules.proxy_days)
         self.fields["on"].help_text = gettext("最迟 %(day)s") % {"day": format_short_date(last)}
 
-    def arguments(self) -> dict[str, Any]:
+    def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments, refusing a proxy holder who is not on the voter register."""
-        data = super().arguments()
+        data = super().build_action_arguments()
         who = data["holder"]
         voters = self.file.row.voters
         line = (voters.filter(person=who) if isinstance(who, Person) else voters.filter(name=who, person=None)).first()
@@ -109,7 +109,7 @@ class MobileBoxForm(VoterStepForm):
 
     box = forms.TypedChoiceField(label=_("投票方式"), coerce=lambda value: int(value) or None, widget=forms.RadioSelect)
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Offer the polling station and the mobile boxes."""
         mobile = [(order, self.file.boxes[order].name) for order, moves in self.file.state.boxes.items() if moves]
         self.set_choices("box", [(0, _("自己到投票站")), *mobile])
@@ -131,14 +131,14 @@ class ObjectionForm(OwnObjectionForm):
     on = DayField(label=_("收到日期"), initial=timezone.localdate)
     field_order = ["person"]
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Show the deadline for objections as help text."""
         if last := self.file.state.objections_until:
             self.fields["on"].help_text = gettext("最迟 %(day)s") % {"day": format_short_date(last)}
 
-    def arguments(self) -> dict[str, Any]:
+    def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments, putting an unregistered objector's name into the private text."""
-        data = super().arguments()
+        data = super().build_action_arguments()
         if isinstance(data["person"], str):
             data |= {"person": None, "text": f"{data['person']}：{data['text']}"}
         return data
@@ -151,7 +151,7 @@ class ListRulingForm(StepForm):
     upheld = build_yes_no_field(_("处理结果"), _("成立，名单照改"), _("不成立"))
     text = build_multiline_field(_("理由"), 1000, help_text=_("印在贴出去的处理结果上"))
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Offer the objections that await a ruling."""
         waiting = [n for n, one in self.file.state.list_objections.items() if one.upheld is None]
         self.set_choices("order", [(n, gettext("第 %(n)s 件") % {"n": n}) for n in waiting])
@@ -168,7 +168,7 @@ class _CandidateForm(StepForm):
         label=_("候选人中的近亲属"), coerce=int, required=False, widget=forms.CheckboxSelectMultiple
     )
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Offer the other candidates as possible close relatives."""
         others = [one for one in self.file.candidates.values() if one != self.about and not one.withdrawn]
         self.set_choices("kin", [(one.order, str(one)) for one in others])
@@ -186,9 +186,9 @@ class NominationForm(_CandidateForm):
     of_age = _build_of_age_field()
     field_order = ["who", "posts", "woman", "proposer", "proposers", "checker"]
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Offer this election's posts and kinds of proposer."""
-        super().prepare()
+        super().adapt_fields()
         rules = self.file.state.rules
         self.set_choices("posts", [(post, rules_text.get_post_title(rules, post)) for post in self.file.state.seats])
         self.set_choices("proposer", [(one.value, one.label) for one in list_proposers(rules)])
@@ -205,7 +205,7 @@ class NominationsForm(StepForm):
     checker = forms.CharField(label=_("审查人"), max_length=80, required=False, help_text=_("还没有审查就空着"))
     of_age = _build_of_age_field()
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Add a name field and a sex field for each line."""
         state, sexes = self.file.state, [("", _("请选择")), ("yes", _("女")), ("no", _("男"))]
         self.set_choices("proposer", [(one.value, one.label) for one in list_proposers(state.rules)])
@@ -235,7 +235,7 @@ class NominationsForm(StepForm):
             if self.cleaned_data.get(name) and not self.cleaned_data.get(f"{name}_woman"):
                 self.add_error(f"{name}_woman", _("请选性别。"))
 
-    def arguments(self) -> dict[str, Any]:
+    def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments, with the completed lines as `nominees`."""
         data = self.cleaned_data
         nominees = [
@@ -252,7 +252,7 @@ class ApprovalForm(StepForm):
     orders = forms.TypedMultipleChoiceField(label=_("正式候选人"), coerce=int, widget=forms.CheckboxSelectMultiple)
     checker = forms.CharField(label=_("审查人"), max_length=80, help_text=_("比如：选举委员会，或者街道党工委"))
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Offer the unchecked nominees, the most recommended first."""
         state = self.file.state
         rows = [one for one in schedule.list_candidate_rows(self.file) if not (one.checked or one.withdrawn)]
@@ -273,9 +273,9 @@ class ApprovalForm(StepForm):
 class CandidateStepForm(StepForm):
     """A form for a step that concerns one candidate."""
 
-    def arguments(self) -> dict[str, Any]:
+    def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments, adding the candidate's number."""
-        return {**super().arguments(), "order": self.about.order}
+        return {**super().build_action_arguments(), "order": self.about.order}
 
 
 class CandidateProfileForm(CandidateStepForm, _CandidateForm):
@@ -283,9 +283,9 @@ class CandidateProfileForm(CandidateStepForm, _CandidateForm):
 
     speech = build_multiline_field(_("任职设想（公开）"), 1000, rows=5, required=False)
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Add fields for the candidate's pledges so far and up to two more."""
-        super().prepare()
+        super().adapt_fields()
         row, state, key = self.about, self.file.state, str(self.about.order)
         pledges = self.file.pledges.get(row.pk, [])
         self.room = range(min(MAX_PLEDGES, len(pledges) + 2))
@@ -311,9 +311,9 @@ class CandidateProfileForm(CandidateStepForm, _CandidateForm):
         )
         self.order_fields(["speech", *(f"{name}{n}" for n in self.room for name in ("pledge", "day"))])
 
-    def arguments(self) -> dict[str, Any]:
+    def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments, with the pledges as pairs of text and deadline."""
-        data = super().arguments()
+        data = super().build_action_arguments()
         pairs = [(data.pop(f"pledge{n}"), data.pop(f"day{n}")) for n in self.room]
         return {**data, "pledges": [pair for pair in pairs if any(pair)]}
 
@@ -327,7 +327,7 @@ class EligibilityCheckForm(CandidateStepForm):
         label=_("候选人中的近亲属"), coerce=int, required=False, widget=forms.CheckboxSelectMultiple
     )
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Offer the other candidates as close relatives, for a write-in only."""
         others = [
             one.row for one in schedule.list_candidate_rows(self.file) if one.row != self.about and not one.withdrawn

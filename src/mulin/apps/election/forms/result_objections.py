@@ -20,7 +20,7 @@ class OwnResultObjectionForm(StepForm):
 class ResultObjectionForm(ObjectionForm):
     """The form in which staff take down an objection to an election result."""
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Relabel the fields, and show no deadline, since objections to a result have none."""
         self.fields["person"].label, self.fields["text"].label = _("异议人"), _("异议内容")
 
@@ -32,7 +32,7 @@ class ResultRulingForm(StepForm):
     upheld = build_yes_no_field(_("处理结果"), _("成立"), _("不成立"))
     reason = build_multiline_field(_("原因（公开）"), 200, help_text=_("不要写异议人的名字"))
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Offer the objections that await a ruling."""
         waiting = [n for n, one in self.file.state.result_objections.items() if one.upheld is None]
         self.set_choices("order", [(n, gettext("第 %(n)s 件") % {"n": n}) for n in waiting])
@@ -44,7 +44,7 @@ class RecountForm(ReasonForm):
     vote = forms.TypedChoiceField(label=_("重计哪一次"), coerce=int, widget=forms.RadioSelect)
     field_order = ["vote"]
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Offer the votes whose results still stand."""
         state = self.file.state
         self.set_choices("vote", [(vote.number, result_text.format_vote_title(state, vote)) for vote in state.counted])

@@ -54,7 +54,7 @@ class RescheduleElectionForm(StepForm):
     starts_at = MomentField(label=_("投票时间"), planned=True)
     room = _build_room_field()
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Prefill the current time and room."""
         self.initial = {"starts_at": self.file.state.starts_at, "room": self.file.state.room}
 
@@ -68,7 +68,7 @@ class NoticeForm(StepForm):
     where = _build_posting_place_field()
     photo = forms.FileField(label=_("张贴照片"), required=False, help_text=_("有选民名字的，照片不上网"))
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Offer this election's notices, and prefill the place where the last one was posted."""
         state = self.file.state
         kinds = [
@@ -99,7 +99,7 @@ class AnnounceResultForm(StepForm):
         label=_("另选的人里，哪几位没有被选举权"), required=False, widget=forms.CheckboxSelectMultiple
     )
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Ask about write-ins on a tenth of the ballots or with similar spellings, and for each signed sheet."""
         vote, names = self.file.state.running, set()
         joins = []
@@ -131,7 +131,7 @@ class AnnounceResultForm(StepForm):
         for field in ("women", "barred"):
             self.set_choices(field, [(name, name) for name in sorted(names)])
 
-    def arguments(self) -> dict[str, Any]:
+    def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments, with merged spellings as pairs and the photos keyed by table."""
         data = dict(self.cleaned_data)
         sheets = [name for name in data if name.startswith("sheet")]
@@ -149,7 +149,7 @@ class InstallOfficersForm(StepForm):
     )
     vacant = forms.BooleanField(label=_("缺额以后补选"), required=False)
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Ask about vacancies only if seats are open, and for an approval only in a party election."""
         state = self.file.state
         self.initial["where"] = state.notices[-1].where if state.notices else ""

@@ -36,9 +36,9 @@ class StepForm(TokenForm):
     def __init__(self, *args: Any, file: ElectionFile, viewer: Viewer, about: Any = None, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.file, self.viewer, self.about = file, viewer, about
-        self.prepare()
+        self.adapt_fields()
 
-    def prepare(self) -> None:
+    def adapt_fields(self) -> None:
         """Adapt the fields to this election; subclasses override this hook."""
 
     def set_choices(self, name: str, choices: list[tuple[Any, Any]]) -> None:
@@ -58,7 +58,7 @@ class StepForm(TokenForm):
             return stranger
         return person_lookup.resolve_person_field(self, name, self.viewer)
 
-    def arguments(self) -> dict[str, Any]:
+    def build_action_arguments(self) -> dict[str, Any]:
         """Return the cleaned data as the action's keyword arguments, with people resolved and the photo read."""
         data = self.cleaned_data | {name: self.resolve_person(name) for name in self.people}
         return data | {"photo": data["photo"].read()} if data.get("photo") else data

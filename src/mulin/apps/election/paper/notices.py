@@ -280,24 +280,30 @@ def build_blank_election_forms(frame: ElectionLetterhead) -> list[Record]:
     """Build the blank forms for an objection, a nomination with signatures, and a proxy."""
     rules = frame.file.state.rules
 
-    def blanks(*names: str) -> Facts:
+    def build_blank_fields(*names: str) -> Facts:
         return Facts([(name, "") for name in names])
 
     names = Table([Column(_("姓名")), Column(_("门牌")), Column(_("签名"))], [["", "", ""]] * 12, row_mm=12)
     words = Table([Column(_("名单哪里不对"))], [[""]], row_mm=70)
     signed = Signing([_("签名"), _("日期")])
     made = [
-        frame.build_record_sheet(_("对名单的申诉"), [blanks(_("姓名"), _("门牌"), _("电话")), words, signed]),
+        frame.build_record_sheet(
+            _("对名单的申诉"), [build_blank_fields(_("姓名"), _("门牌"), _("电话")), words, signed]
+        ),
         frame.build_record_sheet(
             _("联名提名表"),
-            [blanks(_("候选人"), _("职务")), Paragraph(rules_text.format_rule_citation(rules, "proposers")), names],
+            [
+                build_blank_fields(_("候选人"), _("职务")),
+                Paragraph(rules_text.format_rule_citation(rules, "proposers")),
+                names,
+            ],
         ),
     ]
     if rules.proxies:
         said = Paragraph(
             _("选举期间我外出，委托下面这位选民代我投票。") + rules_text.format_rule_citation(rules, "proxies")
         )
-        who = blanks(_("委托人"), _("门牌"), _("受托人"), _("门牌"))
+        who = build_blank_fields(_("委托人"), _("门牌"), _("受托人"), _("门牌"))
         made.append(
             frame.build_record_sheet(_("委托投票书"), [said, who, Signing([_("委托人"), _("受托人"), _("日期")])])
         )

@@ -103,7 +103,7 @@ class ElectionRules:
             women=int(self.woman == "reserved"),
         )
 
-    def source(self, name: str) -> str:
+    def get_legal_source(self, name: str) -> str:
         """Return the legal source of one figure, or `LOCAL` for a custom."""
         return self.sources.get(name, LOCAL)
 

@@ -159,7 +159,7 @@ def list_rule_figures(rules: ElectionRules) -> Iterator[ProcedureFigure]:
             source = rules.sources.get(name, "")
             cited, checked = parse_citation(source), source != UNVERIFIED
             said = str(cited) if cited else source if checked else ""
-            law = parse_citation(SHIPPED[rules.code].source(name))
+            law = parse_citation(SHIPPED[rules.code].get_legal_source(name))
             if law and not cited:  # a stricter local figure
                 said = f"{said} · {law}"
             yield ProcedureFigure(

@@ -78,12 +78,14 @@ def build_own_signature_actions(row: Demand, by: Viewer, *, signed: bool) -> dic
     how: dict[str, Any] = {"number": row.thread.number, "by": by, "now": timezone.now()}
     is_open, note = row.state == Demand.State.OPEN, _("议题和联名人数会公开，姓名只有工作人员可以查看。")
 
-    def sign(form: SignForm) -> None:
+    def add_own_signature(form: SignForm) -> None:
         with reveal_age_checkbox_on_doubt(form):
             demands.sign_meeting_demand(people=[get_viewer_person_or_404(by)], **form.cleaned_data, **how)
 
     return {
-        "sign": Action(_("本人参加联名"), sign, SignForm, offered=is_open and not signed, note=note, icon="user-round"),
+        "sign": Action(
+            _("本人参加联名"), add_own_signature, SignForm, offered=is_open and not signed, note=note, icon="user-round"
+        ),
         "withdraw": Action(
             _("撤回本人签名"),
             lambda _form: demands.withdraw_demand_signature(person=get_viewer_person_or_404(by), **how),
@@ -98,7 +100,7 @@ def _build_staff_actions(request: Request, row: Demand) -> dict[str, Action]:
     by, is_open = request.viewer, row.state == Demand.State.OPEN
     how: dict[str, Any] = {"number": row.thread.number, "by": by, "now": timezone.now()}
 
-    def enter_sheet(form: SignatureSheetForm) -> None:
+    def save_signature_sheet(form: SignatureSheetForm) -> None:
         people = _parse_signature_sheet(form.cleaned_data["names"], by)
         with reveal_age_checkbox_on_doubt(form):
             new = demands.sign_meeting_demand(people=people, of_age=form.cleaned_data["of_age"], **how)
@@ -108,7 +110,7 @@ def _build_staff_actions(request: Request, row: Demand) -> dict[str, Action]:
     found = {
         "sheet": Action(
             _("登记签名"),
-            enter_sheet,
+            save_signature_sheet,
             SignatureSheetForm,
             offered=is_open,
             note=_("只公开人数。达到法定人数以后，必须安排会议。"),

@@ -61,7 +61,7 @@ def edit_committee_ratings(request: Request, number: str) -> HttpResponse:
         messages.warning(request, _("居（村）委会成员也是代表会议的组成人员，请把他们加到名单上。"))
         return redirect("meetings:roll", number)
 
-    def save(form: CommitteeVotesForm) -> str:
+    def save_ratings(form: CommitteeVotesForm) -> str:
         data, by = form.cleaned_data, request.viewer
         try:
             appraisals.record_committee_ratings(
@@ -81,7 +81,7 @@ def edit_committee_ratings(request: Request, number: str) -> HttpResponse:
 
     action = Action(
         _("民主评议计票"),
-        save,
+        save_ratings,
         partial(CommitteeVotesForm, members=members, initial=initial),
         note=_("每位成员的票数和评议等次会立即公开。"),
         button=_("保存并公布"),

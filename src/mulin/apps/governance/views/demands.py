@@ -50,7 +50,7 @@ def submit_new_demand(request: Request, code: str) -> HttpResponse:
     herself = None if worker else get_viewer_person_or_404(by)
     build_form = partial(DemandForm, place=place, worker=worker)
 
-    def begin(form: DemandForm) -> str:
+    def start_demand(form: DemandForm) -> str:
         data = {name: value for name, value in form.cleaned_data.items() if name != "who"}
         with reveal_age_checkbox_on_doubt(form):
             person = herself or person_lookup.resolve_person_field(form, "who", by)
@@ -60,12 +60,12 @@ def submit_new_demand(request: Request, code: str) -> HttpResponse:
     if worker:
         note = _("议题和联名人数会公开，姓名只有工作人员可以查看。")
         return serve_action(
-            request, build_community_subject(place), Action(_("登记联名"), begin, build_form, note=note)
+            request, build_community_subject(place), Action(_("登记联名"), start_demand, build_form, note=note)
         )
     form = build_form(request.POST or None)
     if form.is_valid():
         with refusal_as_form_error(form):
-            return redirect(begin(form))
+            return redirect(start_demand(form))
     return render(
         request, "governance/start.html", {"place": place, "form": form}, status=get_form_status_code(request)
     )

@@ -167,13 +167,13 @@ def create_mediation_case(request: Request) -> HttpResponse:
         if there := Case.objects.filter(meeting=meeting).first():
             return redirect("mediation:case", there.thread.number)
 
-    def create(form: Form) -> str:
+    def open_case_from_form(form: Form) -> str:
         case = actions.open_mediation_case(meeting=meeting, **_build_action_arguments(form, by))
         return reverse("mediation:case", args=[case.thread.number])
 
     action = Action(
         _("登记纠纷"),
-        create,
+        open_case_from_form,
         partial(forms.CaseForm, places=places, initial={"mediator": by.name}),
         note=_("卷宗不公开。登记后，先征询各方是否同意调解。"),
         intro="mediation/new_intro.html",
@@ -192,13 +192,13 @@ def _build_case_actions(file: CaseFile, by: Viewer) -> dict[str, Action]:
     terms: dict[str, Any] = {"text": file.get_latest_note(Note.Kind.TERMS), "perform_by": state.perform_by}
     usual: dict[str, Any] = {"on": timezone.localdate(), "draft": state.draft}
 
-    def run(step: CaseAction, form: Form) -> None:
+    def run_case_action(step: CaseAction, form: Form) -> None:
         step.run(number=number, **_build_action_arguments(form, by))
 
     return {
         name: Action(
             step.label,
-            partial(run, step),
+            partial(run_case_action, step),
             partial(step.form, parties=parties, initial=dict(terms if name == "agreement_drafted" else usual)),
             offered=name in offered,
             note=step.note,

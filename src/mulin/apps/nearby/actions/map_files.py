@@ -144,7 +144,7 @@ def _read_map_file(work: JobRun, row: MapFile, folder: Path) -> dict[str, Any]:
     if not storage.get_file_size(row.stored_as):
         return {"state": MapFile.BROKEN, "problem": str(EXPIRED)}
     try:
-        with work.held():
+        with work.keep_lease_alive():
             work.update_job_row(done=0, size=STEPS)
             storage.copy_to_local_path(row.stored_as, folder / "upload")
             with (folder / "upload").open("rb") as file:

@@ -144,7 +144,7 @@ def publish_study(*, number: str, by: Viewer, now: datetime) -> Study:
 
 
 def _run_siting_job(work: JobRun) -> None:
-    with work.held():
+    with work.keep_lease_alive():
         compute_study(number=work.facts["number"], now=work.now())
 
 

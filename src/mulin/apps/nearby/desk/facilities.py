@@ -76,7 +76,7 @@ def list_staff_facilities(request: Request) -> HttpResponse:
 
     mapped = has_walking_network()
 
-    def name(row: Any) -> Cell:
+    def build_name_cell(row: Any) -> Cell:
         tags: tuple[tuple[str, str], ...] = ((_("待核实"), "gold"),) if row.reported else ()
         tags += ((_("未定位"), ""),) if mapped and not row.point else ()
         return Cell(row.title, reverse("nearby:keep", args=[row.uuid]), get_community_title(row.place_path), tags=tags)
@@ -97,7 +97,7 @@ def list_staff_facilities(request: Request) -> HttpResponse:
             ChoiceFilter("step_free", _("无障碍"), [one for one in StepFree.choices if one[0]]),
         ],
         columns=[
-            Column(_("名称"), name, sort="name"),
+            Column(_("名称"), build_name_cell, sort="name"),
             Column(_("类别"), lambda row: known.get(row.need, ""), sort="need"),
             Column(
                 _("开放时间"), lambda row: Cell(describe_opening_hours(parse_opening_hours(row.hours)), style="wraps")
@@ -148,7 +148,7 @@ def _resolve_typed_doors(form: Any, shown: MapPicker) -> str:
     name = "community" if "community" in form.fields else "place"
     home = form.fields[name].queryset.filter(code=form.data.get(name, "").replace("\x00", "")).first()
     try:
-        if home and shown.resolve_typed_doors(form.data.get("points", "").replace("\x00", ""), home.path):
+        if home and shown.resolve_typed_addresses(form.data.get("points", "").replace("\x00", ""), home.path):
             form.data["points"] = shown.text
     except Refusal as no:
         shown.points = []

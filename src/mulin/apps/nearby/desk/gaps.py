@@ -141,11 +141,11 @@ def list_service_gaps(request: Request, need: str) -> HttpResponse:
     )
     parts = {row.path: row for row in Place.objects.filter(path__in=[gap.part for gap in found])}
 
-    def name(gap: ServiceGap) -> Cell:
+    def build_compound_cell(gap: ServiceGap) -> Cell:
         part = parts[gap.part]
         return Cell(part.title, reverse("nearby:gap", args=[need, part.uuid]) + query, get_community_title(gap.part))
 
-    def straight(gap: ServiceGap) -> Cell:
+    def build_straight_distance_cell(gap: ServiceGap) -> Cell:
         text = _("%(m)s 米") % {"m": gap.straight_m} if gap.straight_m >= 0 else "—"
         return Cell(text, tags=((_("需绕行"), "gold"),) if gap.walled else ())
 
@@ -168,12 +168,12 @@ def list_service_gaps(request: Request, need: str) -> HttpResponse:
         if len(homes) > 1
         else [],
         columns=[
-            Column(_("小区和自然村"), name),
+            Column(_("小区和自然村"), build_compound_cell),
             Column(_("楼栋数"), lambda gap: len(gap.buildings), numeric=True),
             Column(_("人数"), "people", sort="people", numeric=True),
             Column(_("60 岁以上"), "old", sort="old", numeric=True),
             Column(_("步行时间"), lambda gap: render_to_string("nearby/span.html", {"gap": gap}), sort="nearest"),
-            Column(_("直线距离"), straight, sort="straight_m"),
+            Column(_("直线距离"), build_straight_distance_cell, sort="straight_m"),
         ],
         export=Export(NOBODY, build_gap_export_rows),
         primary=Link(_("选址测算"), f"{reverse('nearby:new_study')}?need={need}", "map-pin"),
@@ -255,29 +255,29 @@ def show_map_quality(request: Request) -> HttpResponse:
     nowhere, to_ask = map_quality.list_unplaced_buildings(viewer), map_quality.list_facilities_to_check(viewer, today)
     places = {row.path: row for row in Place.objects.filter(path__in=[fault.path for fault in faults if fault.path])}
 
-    def name_place(place: Place) -> Cell:
+    def build_place_cell(place: Place) -> Cell:
         return Cell(place.title, note=f"{get_community_title(place.path)} · {place.path}")
 
-    def link_placing(row: Place | Facility) -> Cell:
+    def build_positioning_link_cell(row: Place | Facility) -> Cell:
         return Cell(_("在地图上定位"), f"{reverse('nearby:place')}?row={row.uuid}", style="link")
 
-    placing = [Column(_("操作"), link_placing, exported=False)] if known else []
+    placing = [Column(_("操作"), build_positioning_link_cell, exported=False)] if known else []
 
-    def name_fault(fault: Any) -> Cell:
-        return _build_facility_link_cell(fault.facility) if fault.facility else name_place(places[fault.path])
+    def build_fault_cell(fault: Any) -> Cell:
+        return _build_facility_link_cell(fault.facility) if fault.facility else build_place_cell(places[fault.path])
 
     tables: dict[str, tuple[Any, list[Column]]] = {
         "": (
             faults,
             [
-                Column(gettext_lazy("位置"), name_fault),
+                Column(gettext_lazy("位置"), build_fault_cell),
                 Column(gettext_lazy("问题"), lambda fault: Cell(fault.what, style="wraps")),
             ],
         ),
         "nowhere": (
             nowhere,
             [
-                Column(gettext_lazy("楼栋"), name_place, sort="path"),
+                Column(gettext_lazy("楼栋"), build_place_cell, sort="path"),
                 Column(gettext_lazy("社区"), lambda row: get_community_title(row.path)),
                 *placing,
             ],

@@ -99,18 +99,18 @@ def show_map_file(request: Request, uuid: UUID) -> HttpResponse:
     area = {"where": row.where, "radius_km": row.radius_km}
     area["coordinates"] = CoordinateSystem.WGS84 if parse_map_points(row.where) else ""
 
-    def adopt(form: VersionForm) -> str:
+    def adopt_previewed_map(form: VersionForm) -> str:
         map_files.adopt_map(based_on=form.cleaned_data["seen"], **how)
         return listed
 
-    def delete(_form: object) -> str:
+    def delete_previewed_map(_form: object) -> str:
         map_files.delete_map_file(**how)
         return listed
 
     actions = {
         "adopt": Action(
             _("启用这份地图"),
-            adopt,
+            adopt_previewed_map,
             partial(VersionForm, initial={"seen": row.readings}),
             offered=unused and row.state == MapFile.READY,
             note=_("全街道的步行时间按这份地图重新计算，并记入公开台账。以后可以撤销。"),
@@ -128,7 +128,7 @@ def show_map_file(request: Request, uuid: UUID) -> HttpResponse:
         ),
         "delete": Action(
             _("删除这份地图"),
-            delete,
+            delete_previewed_map,
             offered=unused,
             note=_("正在用的地图不受影响。"),
             success=_("已删除。"),

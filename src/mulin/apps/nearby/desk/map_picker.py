@@ -59,7 +59,7 @@ class MapPicker:
         """Return the visible area of the map."""
         return Frame(*map_svg.project_to_metres(self.ground, *self.middle), self.half)
 
-    def resolve_typed_doors(self, text: str, within: str) -> bool:
+    def resolve_typed_addresses(self, text: str, within: str) -> bool:
         """Set the points from text that includes door numbers, centring on the last; return whether it did."""
         parts = [part for part in re.split(r"[;；\n]", text) if part.strip()]
         if all(map(DEGREES.search, parts)):

@@ -41,7 +41,7 @@ def evaluate_moved_site(
     asked, people = rules.parse_siting_question(json.loads(study.asked)), count_residents_by_building(ground, now)
     sites = [tuple(site["at"]) for site in json.loads(study.answer)["sites"]]
 
-    def others() -> tuple[SitingBaseline, Ints, Ints]:
+    def compute_walks_to_other_sites() -> tuple[SitingBaseline, Ints, Ints]:
         known = compute_siting_baseline(ground, people, study.place_path, asked)
         planned = np.minimum(
             compute_walking_seconds(ground, known.cost, _snap_to_network(ground, sites)), known.kept[:, None]
@@ -49,7 +49,7 @@ def evaluate_moved_site(
         rest = np.delete(planned, number, axis=1).min(axis=1, initial=UNREACHABLE_SECONDS)
         return known, np.minimum(rest, known.kept), planned.min(axis=1)
 
-    known, rest, planned = ground.memoize(("moved", study.pk, number, people.tobytes()), others)
+    known, rest, planned = ground.memoize(("moved", study.pk, number, people.tobytes()), compute_walks_to_other_sites)
     counted = (known.weight > 0) & (planned < UNREACHABLE_SECONDS)
     after = np.minimum(rest, compute_walking_seconds(ground, known.cost, there)[:, 0])
     return summarize_walking_times(after[counted], known.weight[counted])

@@ -24,13 +24,13 @@ def attach_study_titles(rows: Iterable[Study]) -> list[tuple[Study, str]]:
     """Pair each study with its title in the visitor's language."""
     called = {need.code: need.title for need in Need.objects.order_by("starts_on")}
 
-    def title(row: Study) -> str:
+    def format_study_title(row: Study) -> str:
         if row.thread.kind == rules.ROOMS:
             return _("%(place)s的中心里放什么") % {"place": row.place.title}
         need = json.loads(row.asked)["need"]
         return _("%(what)s放在哪里") % {"what": called.get(need, need)}
 
-    return [(row, title(row)) for row in rows]
+    return [(row, format_study_title(row)) for row in rows]
 
 
 def is_study_proof_valid(study: Study) -> bool:

@@ -36,7 +36,7 @@ class WalkingTimes:
         time, which = self.reach.at(self.ground.doors)
         return round_up_to_seconds(time), which
 
-    def facility(self, need: str, which: int) -> Facility:
+    def get_facility(self, need: str, which: int) -> Facility:
         """Return the facility of a need with the given index."""
         return self.ground.facilities[self.numbers[need][which]]
 
@@ -150,7 +150,7 @@ def find_route_to_need(known: WalkingTimes, building: int, need: str) -> Facilit
     if wanted is None:
         return None
     route = reach.explain(known.reach, known.ground.doors.take([building]), need, name=wanted.title)
-    return FacilityRoute(wanted, route, known.facility(need, route.facility) if route.facility >= 0 else None)
+    return FacilityRoute(wanted, route, known.get_facility(need, route.facility) if route.facility >= 0 else None)
 
 
 def compute_ten_minute_area(known: WalkingTimes, building: int) -> reach.Area | None:

@@ -42,7 +42,7 @@ class Frame(NamedTuple):
         return abs(at[0] - self.x) <= self.half * beyond and abs(at[1] - self.y) <= self.half * beyond
 
     @staticmethod
-    def at_door(door: Metres, others: Iterable[Metres]) -> Frame:
+    def around_door(door: Metres, others: Iterable[Metres]) -> Frame:
         """Return a frame around a door that includes the nearby points, but never a whole town.
 
         >>> Frame.at_door((0, 0), [(300, 40), (5000, 0)])

@@ -320,7 +320,7 @@ def compress_page_image(png: bytes) -> bytes:
 
 
 def _run_layout_job(work: JobRun) -> None:
-    with work.held():
+    with work.keep_lease_alive():
         lay_out_issue(uuid=UUID(work.facts["issue"]), version=work.facts["version"], now=work.now())
 
 

@@ -140,7 +140,7 @@ def reprint_issue(*, uuid: UUID, pages: int, now: datetime) -> None:
 
 
 def _run_reprint_job(work: JobRun) -> None:
-    with work.held():
+    with work.keep_lease_alive():
         reprint_issue(uuid=UUID(work.facts["issue"]), pages=work.facts["pages"], now=work.now())
 
 

@@ -119,7 +119,7 @@ def _build_article_actions(request: Request, row: Article) -> dict[str, Action]:
     publishes = viewer.can(PUBLISH, row.place_path)
     reviews = publishes and state == State.REVIEW and viewer.ref not in article_review.list_authors(row)
 
-    def publish(form: PublishForm) -> None:
+    def approve_and_report(form: PublishForm) -> None:
         published = article_review.approve_article(**form.cleaned_data, **how).state == State.PUBLISHED
         messages.success(request, _("已发布。") if published else _("审核通过，到时自动发布。"))
 
@@ -161,7 +161,7 @@ def _build_article_actions(request: Request, row: Article) -> dict[str, Action]:
     if publishes:
         actions["publish"] = Action(
             _("审核发布"),
-            publish,
+            approve_and_report,
             PublishForm,
             offered=reviews,
             success="",

@@ -43,7 +43,7 @@ def edit_home_photo(request: Request, code: str) -> HttpResponse:
         raise Http404
     photo = find_home_photo(place.path)
 
-    def upload(form: HomePhotoForm) -> None:
+    def save_uploaded_photo(form: HomePhotoForm) -> None:
         sent = form.cleaned_data
         set_home_photo(place=place, data=sent["file"].read(), caption=sent["caption"], by=by, now=timezone.now())
 
@@ -60,7 +60,7 @@ def edit_home_photo(request: Request, code: str) -> HttpResponse:
     actions = {
         "upload": Action(
             _("更换照片") if photo else _("上传照片"),
-            upload,
+            save_uploaded_photo,
             HomePhotoForm,
             note=_("保存后马上公开，原来的照片会删除。"),
             icon="upload",

@@ -120,7 +120,7 @@ def start_newspaper_issue(request: Request) -> HttpResponse:
     last = queries.list_editable_issues(viewer).first()
     usual = {"name": last.name if last else actions.NAME, "motto": last.motto if last else actions.MOTTO}
 
-    def lay_out(form: NewIssueForm) -> str:
+    def create_and_lay_out_issue(form: NewIssueForm) -> str:
         said = form.cleaned_data
         issue = actions.create_issue(
             place=said["place"], shape=form.to_issue_settings(), by=viewer, now=now, key=said["key"]
@@ -133,7 +133,7 @@ def start_newspaper_issue(request: Request) -> HttpResponse:
 
     action = Action(
         _("新建一期"),
-        lay_out,
+        create_and_lay_out_issue,
         partial(
             NewIssueForm, places=list_permitted_places(viewer, PUBLISH), initial={"day": to_local_date(now), **usual}
         ),
@@ -200,7 +200,7 @@ def _build_issue_actions(request: Request, row: Issue) -> dict[str, Action]:
         _("各版重新排，对每篇稿件的设置保留。"),
     )
 
-    def reshape(seed: int, form: IssueSettingsForm) -> None:
+    def save_issue_settings(seed: int, form: IssueSettingsForm) -> None:
         actions.update_issue_settings(shape=form.to_issue_settings(seed), site=_get_site_url(request), **how)
 
     return {
@@ -217,7 +217,7 @@ def _build_issue_actions(request: Request, row: Issue) -> dict[str, Action]:
         ),
         "shape": Action(
             _("版面设置"),
-            partial(reshape, row.seed),
+            partial(save_issue_settings, row.seed),
             shape,
             offered=not printed,
             note=relaid,
@@ -227,7 +227,7 @@ def _build_issue_actions(request: Request, row: Issue) -> dict[str, Action]:
         ),
         "other": Action(
             _("换一种排法"),
-            partial(reshape, row.seed + 1),
+            partial(save_issue_settings, row.seed + 1),
             shape,
             offered=not printed,
             note=relaid,
@@ -309,7 +309,7 @@ def edit_issue_piece(request: Request, uuid: UUID, slot: UUID) -> HttpResponse:
     # An article's photo already has its consents; only a matter's photo needs the people on it named.
     pictured = bool(now_stands and now_stands.photo) and not piece.key.startswith("article:")
 
-    def change(form: SlotForm) -> None:
+    def save_piece_changes(form: SlotForm) -> None:
         data = form.cleaned_data
         try:
             people, shown = data.get("people", ""), parse_people_on_photo(data.get("shown", ""), viewer)
@@ -334,7 +334,7 @@ def edit_issue_piece(request: Request, uuid: UUID, slot: UUID) -> HttpResponse:
 
     action = Action(
         _("编辑稿件"),
-        change,
+        save_piece_changes,
         partial(SlotForm, slot=piece, pages=row.most_pages, pictured=pictured),
         button=_("保存并重排"),
         success="",

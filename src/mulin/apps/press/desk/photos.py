@@ -36,7 +36,7 @@ def upload_article_photo(request: Request, number: str) -> HttpResponse:
     """Show the upload form for an article's photo and attach the photo."""
     row, viewer = get_staff_article_or_404(request, number), request.viewer
 
-    def upload(form: PhotoForm) -> str:
+    def save_uploaded_photo(form: PhotoForm) -> str:
         data = form.cleaned_data
         taken = PhotoDetails(data["alt"], data["credit"], data["people"], parse_people_on_photo(data["shown"], viewer))
         made = photos.add_article_photo(
@@ -47,7 +47,9 @@ def upload_article_photo(request: Request, number: str) -> HttpResponse:
 
     note = _("照片随文章公开。认得出的人，都要事先同意。")
     return serve_action(
-        request, build_article_record(request, row), Action(_("上传照片"), upload, PhotoForm, note=note, success="")
+        request,
+        build_article_record(request, row),
+        Action(_("上传照片"), save_uploaded_photo, PhotoForm, note=note, success=""),
     )
 
 
@@ -64,7 +66,7 @@ def edit_article_photo(request: Request, number: str, photo: int) -> HttpRespons
     row = get_staff_article_or_404(request, number)
     one = _get_photo_or_404(row, photo)
 
-    def describe(form: PhotoCropForm) -> str:
+    def save_photo_details(form: PhotoCropForm) -> str:
         data = form.cleaned_data
         photos.update_photo_details(
             photo=one,
@@ -78,7 +80,7 @@ def edit_article_photo(request: Request, number: str, photo: int) -> HttpRespons
 
     action = Action(
         _("编辑照片"),
-        describe,
+        save_photo_details,
         partial(PhotoCropForm, initial={"alt": one.alt, "credit": one.credit}),
         button=_("保存"),
         intro="press/cut.html",

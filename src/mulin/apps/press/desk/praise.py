@@ -23,7 +23,7 @@ def start_praise_article(request: Request, number: str) -> HttpResponse:
     viewer = request.viewer
     voice = praise.get_readable_voice_thread(number, viewer)
 
-    def begin(form: PraiseForm) -> str:
+    def save_praise_draft(form: PraiseForm) -> str:
         data = form.cleaned_data
         blocks = article_markup.parse_article_markup(
             data["text"], article_display.build_markup_vocabulary(voice.place_path)
@@ -40,7 +40,9 @@ def start_praise_article(request: Request, number: str) -> HttpResponse:
         return reverse("press:write", args=[row.thread.number])
 
     note = _("先写好，再念给被表扬的人听，本人同意了才登。不打分，也不排名。")
-    action = Action(_("写成好人好事"), begin, PraiseForm, note=note, button=_("保存草稿"), success=_("草稿已保存。"))
+    action = Action(
+        _("写成好人好事"), save_praise_draft, PraiseForm, note=note, button=_("保存草稿"), success=_("草稿已保存。")
+    )
     return serve_action(
         request, ActionSubject(title=voice.number, url=reverse("voice:voice_desk", args=[voice.number])), action
     )

@@ -88,7 +88,7 @@ def list_street_signs(request: Request) -> HttpResponse:
     }
     rows = views.get(request.GET.get("view", ""), mine.exclude(state=SignState.GONE))
 
-    def name(row: Sign) -> Cell:
+    def build_name_cell(row: Sign) -> Cell:
         reasons = wrongs.get(row.pk, ())
         return Cell(
             row.name,
@@ -112,7 +112,7 @@ def list_street_signs(request: Request) -> HttpResponse:
             build_community_filter(viewer, MAP_EDIT_PERMISSION),
         ],
         columns=[
-            Column(_("位置"), name, sort="name"),
+            Column(_("位置"), build_name_cell, sort="name"),
             Column(_("社区"), lambda row: get_community_title(row.place_path), sort="place_path"),
             Column(_("类别"), lambda row: row.get_kind_display(), sort="kind"),
             Column(_("状态"), _build_sign_state_cell),
@@ -134,7 +134,7 @@ def add_street_sign(request: Request) -> HttpResponse:
     ]
     first = {"kind": "post", "needs": [code for code, _name in needs if code in DEFAULT_DESTINATIONS], "heading": 0}
 
-    def plan(form: SignForm) -> str:
+    def save_planned_sign(form: SignForm) -> str:
         data = form.cleaned_data
         (lon, lat), asked = data["point"], {name: data[name] for name in ("kind", "name", "needs", "key")}
         row = street_signs.plan_street_sign(
@@ -144,7 +144,7 @@ def add_street_sign(request: Request) -> HttpResponse:
 
     action = Action(
         _("新增标牌"),
-        plan,
+        save_planned_sign,
         partial(
             SignForm, communities=list_permitted_communities(viewer, MAP_EDIT_PERMISSION), needs=needs, initial=first
         ),

@@ -46,7 +46,7 @@ class OutdatedSign(NamedTuple):
 def _compute_nearest_facilities(known: WalkingMap, pace: str) -> tuple[reach.Reach, dict[str, list[int]]]:
     """Compute the nearest facility of every need at one pace, cached for each map version."""
 
-    def made() -> tuple[reach.Reach, dict[str, list[int]]]:
+    def search_walking_network() -> tuple[reach.Reach, dict[str, list[int]]]:
         walker = reach.walkers()[pace]
         numbers: dict[str, list[int]] = {need.code: [] for need in known.needs}
         for number, facility in enumerate(known.facilities):
@@ -55,7 +55,7 @@ def _compute_nearest_facilities(known: WalkingMap, pace: str) -> tuple[reach.Rea
         places = {code: known.places.take(np.array(those, np.int64)) for code, those in numbers.items()}
         return reach.nearest(reach.costs(known.net, walker), places, MAX_WALK_MINUTES * 60), numbers
 
-    return known.memoize(("sign", pace), made)
+    return known.memoize(("sign", pace), search_walking_network)
 
 
 def _compute_arrow_direction(known: WalkingMap, route: reach.Route, heading: int) -> int | None:

@@ -33,7 +33,7 @@ def build_sign_surroundings(known: WalkingMap, spot: SignPosition, arrows: Seque
     net, raw = known.net, known.net.raw
     here: NDArray[np.float64] = net.project(np.array([spot.lon_e7]), np.array([spot.lat_e7]))[0]
 
-    def metres(points: NDArray[np.float64]) -> list[Metres]:
+    def to_metres_from_sign(points: NDArray[np.float64]) -> list[Metres]:
         return [(float(x), float(y)) for x, y in (points - here).tolist()]
 
     near: NDArray[np.bool_] = np.all(np.abs(net.xy - here) <= FAR_M, axis=1)
@@ -42,9 +42,11 @@ def build_sign_surroundings(known: WalkingMap, spot: SignPosition, arrows: Seque
     for way in np.unique(np.searchsorted(raw.start, steps, side="right") - 1).tolist():
         points = net.xy[raw.refs[raw.start[way] : raw.start[way + 1]]]
         lines.append(
-            identity.Line(_classify_map_line(int(raw.flags[way])), metres(points), raw.names[int(raw.name[way])])
+            identity.Line(
+                _classify_map_line(int(raw.flags[way])), to_metres_from_sign(points), raw.names[int(raw.name[way])]
+            )
         )
-    houses = metres(net.project(known.doors.lon7, known.doors.lat7))
+    houses = to_metres_from_sign(net.project(known.doors.lon7, known.doors.lat7))
     places = {str(facility.uuid): number for number, facility in enumerate(known.facilities)}
     goals = []
     for arrow in arrows:
@@ -52,7 +54,7 @@ def build_sign_surroundings(known: WalkingMap, spot: SignPosition, arrows: Seque
             at = net.project(known.places.lon7[[number]], known.places.lat7[[number]])
             goals.append(
                 identity.Goal(
-                    metres(at)[0],
+                    to_metres_from_sign(at)[0],
                     arrow.need,
                     arrow.name,
                     arrow.minutes,
@@ -64,7 +66,7 @@ def build_sign_surroundings(known: WalkingMap, spot: SignPosition, arrows: Seque
         lines,
         [each for each in houses if max(map(abs, each)) <= FAR_M],
         goals,
-        _compute_walking_area(known, spot, metres),
+        _compute_walking_area(known, spot, to_metres_from_sign),
         MINUTES,
     )
 

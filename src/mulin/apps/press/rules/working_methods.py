@@ -168,9 +168,9 @@ def flatten_copy_tree(came_from: Mapping[str, str]) -> list[tuple[int, str]]:
     for name, above in came_from.items():
         below.setdefault(above if above in came_from else "", []).append(name)
 
-    def walk(above: str, depth: int) -> Iterator[tuple[int, str]]:
+    def walk_copies(above: str, depth: int) -> Iterator[tuple[int, str]]:
         for name in below.get(above, ()):
             yield depth, name
-            yield from walk(name, depth + 1)
+            yield from walk_copies(name, depth + 1)
 
-    return list(walk("", 0))
+    return list(walk_copies("", 0))

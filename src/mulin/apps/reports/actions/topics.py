@@ -69,7 +69,7 @@ def cluster_recent_voices(now: datetime) -> tuple[list[TopicCluster], list[Voice
 def rebuild_hot_topics(work: JobRun) -> None:
     """Cluster the last year's voices and replace all stored topics with the result."""
     now = work.now()
-    with work.held():
+    with work.keep_lease_alive():
         groups, voices, called = cluster_recent_voices(now)
     with work.step():
         Topic.objects.all().delete()

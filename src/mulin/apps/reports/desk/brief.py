@@ -67,16 +67,16 @@ def list_staff_briefs(request: Request) -> HttpResponse:
     """List the briefs that the viewer works on, or create a new one."""
     viewer = request.viewer
 
-    def begin(form: NewBriefForm) -> str:
+    def create_draft_brief(form: NewBriefForm) -> str:
         data = form.cleaned_data
         made = brief_actions.create_brief(
-            asking=form.asking(), place=data["place"], by=viewer, now=timezone.now(), key=data["key"]
+            asking=form.build_brief_text(), place=data["place"], by=viewer, now=timezone.now(), key=data["key"]
         )
         return reverse("reports:brief_choose", args=[made.thread.number])
 
     new = Action(
         _("新增建议"),
-        begin,
+        create_draft_brief,
         partial(NewBriefForm, places=list_permitted_places(viewer, brief_actions.WRITE)),
         note=_("先存为草稿，居民看不到。下一步选择作为依据的事项。"),
         button=_("保存并选择事项"),
@@ -142,12 +142,14 @@ def _build_brief_actions(request: Request, one: Brief) -> dict[str, Action]:
     by, number, draft = request.viewer, one.thread.number, one.state == Brief.State.DRAFT
     dropped = (request.POST.get("matter") or request.GET.get("matter", "")).replace("\x00", "")
 
-    def reword(form: BriefTextForm) -> None:
+    def save_brief_text(form: BriefTextForm) -> None:
         update_form_version(form, one.version, "version")
         version = form.cleaned_data["version"] or 0
-        brief_actions.update_brief_text(number=number, asking=form.asking(), version=version, by=by, now=timezone.now())
+        brief_actions.update_brief_text(
+            number=number, asking=form.build_brief_text(), version=version, by=by, now=timezone.now()
+        )
 
-    def answer(form: forms.Form) -> None:
+    def save_brief_answer(form: forms.Form) -> None:
         brief_actions.record_brief_answer(
             number=number, text=form.cleaned_data["text"], on=form.cleaned_data["on"], by=by, now=timezone.now()
         )
@@ -156,7 +158,7 @@ def _build_brief_actions(request: Request, one: Brief) -> dict[str, Action]:
     return {
         "edit": Action(
             _("编辑建议"),
-            reword,
+            save_brief_text,
             partial(BriefTextForm, initial=words),
             offered=draft,
             button=_("保存"),
@@ -172,7 +174,7 @@ def _build_brief_actions(request: Request, one: Brief) -> dict[str, Action]:
         ),
         "answer": Action(
             _("登记答复"),
-            answer,
+            save_brief_answer,
             BriefAnswerForm,
             offered=one.state == Brief.State.PUBLISHED,
             note=_("答复随建议一起公开，并记入公开台账，不能再修改。"),

@@ -49,19 +49,21 @@ def select_brief_matters(request: Request, number: str) -> HttpResponse:
         raise Http404
     chosen, back = set(one.matters.values_list("pk", flat=True)), build_brief_link(one)
 
-    def build_addition(ticked: list[Matter]) -> Action:
-        def add(_form: object) -> str | None:
+    def build_add_action(ticked: list[Matter]) -> Action:
+        def add_ticked_matters(_form: object) -> str | None:
             brief_actions.add_matters_to_brief(number=number, matters=[row.thread.number for row in ticked], by=viewer)
             return None if "more" in request.POST else back.href
 
-        return Action(_("加入建议"), add, fields="reports/brief_more.html", note=_("公布之前可以随时增减。"))
+        return Action(
+            _("加入建议"), add_ticked_matters, fields="reports/brief_more.html", note=_("公布之前可以随时增减。")
+        )
 
-    def link_matter(row: Matter) -> Cell:
+    def build_matter_cell(row: Matter) -> Cell:
         """Link to the matter's public page, because a deputy may not open its staff page."""
         tags = ((_("已加入"), "gold"),) if row.pk in chosen else ()
         return Cell(row.title, reverse("voice:thread", args=[row.thread.number]), row.thread.number, tags=tags)
 
-    def search(rows: QuerySet[Matter], words: str) -> QuerySet[Matter]:
+    def filter_by_words(rows: QuerySet[Matter], words: str) -> QuerySet[Matter]:
         return rows.filter(pk__in=list_visible_matters(viewer, MatterFilters(words=words), now=now).values("pk"))
 
     listing = Listing(
@@ -70,7 +72,7 @@ def select_brief_matters(request: Request, number: str) -> HttpResponse:
         parent=back,
         rows=list_visible_matters(viewer, MatterFilters(), now=now),
         filters=[
-            SearchFilter(_("标题或编号"), apply=search, storable=True),
+            SearchFilter(_("标题或编号"), apply=filter_by_words, storable=True),
             ChoiceFilter(
                 "state",
                 _("状态"),
@@ -83,10 +85,10 @@ def select_brief_matters(request: Request, number: str) -> HttpResponse:
             build_place_filter(list_cached_communities()),
             DateFilter(_("受理日期"), "opened_at__date"),
         ],
-        columns=[Column(pgettext_lazy("kind", "事项"), link_matter), *ROW_KINDS[Matter].columns[1:]],
+        columns=[Column(pgettext_lazy("kind", "事项"), build_matter_cell), *ROW_KINDS[Matter].columns[1:]],
         key="thread__number",
         tick_name="matter",
-        bulk={"add": BulkAction(_("加入建议"), build_addition, icon="plus")},
+        bulk={"add": BulkAction(_("加入建议"), build_add_action, icon="plus")},
         default_post="add",
         links=[Link(_("返回建议"), back.href, "arrow-left")],
         export=None,

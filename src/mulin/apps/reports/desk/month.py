@@ -103,7 +103,7 @@ def _serve_section_comment_form(request: Request, month: Month, place: Place) ->
     initial = {"section": section, "version": note.version if note else 0, "text": note.text if note else ""}
     link = build_month_report_link(month, place)
 
-    def save(form: MonthNoteForm) -> str:
+    def save_section_comment(form: MonthNoteForm) -> str:
         text, version = form.cleaned_data["text"], form.cleaned_data["version"] or 0
         by, now = request.viewer, timezone.now()
         try:
@@ -123,7 +123,7 @@ def _serve_section_comment_form(request: Request, month: Month, place: Place) ->
     )
     action = Action(
         _("填写情况说明"),
-        save,
+        save_section_comment,
         partial(MonthNoteForm, initial=initial),
         note=_("说明列在这一节后面，也写入导出的 Word 文档；不对居民公开。"),
         button=_("保存说明"),

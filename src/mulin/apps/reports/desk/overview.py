@@ -86,10 +86,10 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
     head = gettext_lazy("类别") if home else gettext_lazy("社区 / 村")
     total = gettext_lazy("合计") if home else pgettext_lazy("overview", "全街道")
 
-    def table() -> Iterator[list[object]]:
+    def list_export_rows() -> Iterator[list[object]]:
         return list_overview_export_rows(found, head, [*_list_overview_groups(found, places, home), (TOTAL, total)])
 
-    if file := build_spreadsheet_response(request, title, table, discloses=NOBODY):
+    if file := build_spreadsheet_response(request, title, list_export_rows, discloses=NOBODY):
         return file
     panels, topics = OverviewPanels(found, path, now), _list_visible_topics(viewer, path)
     drawn = build_overview_map(found.buildings, topics, communities=places, home=home)
@@ -103,8 +103,8 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
         "span": span,
         "spans": SPANS,
         "least": found.least,
-        "headline": panels.build_headline(),
-        "trend": panels.build_trend(),
+        "headline": panels.build_headline_figures(),
+        "trend": panels.build_trend_chart(),
         "map": drawn,
         "unpinned": found.counts["running", TOTAL] - drawn.pinned,
         "buildings": [
@@ -136,9 +136,9 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
             for group, name in _list_overview_groups(found, places, home)
         ],
         "total": panels.build_group_row(TOTAL, total),
-        "late_units": panels.build_late_units(),
-        "pending": panels.build_pending(),
-        "channels": panels.build_channels(),
+        "late_units": panels.build_overdue_unit_rows(),
+        "pending": panels.build_pending_counts(),
+        "channels": panels.build_channel_counts(),
         "heard": found.counts["heard", TOTAL],
         "topics": topics,
         "grids": _count_open_matters_by_grid(viewer, path, now),

@@ -27,7 +27,7 @@ def list_hot_topics(request: Request) -> HttpResponse:
     """List the hot topics, hottest first. They quote private texts, so there is no export."""
     viewer, now = request.viewer, timezone.now()
 
-    def gather(_form: object) -> str:
+    def enqueue_topics_rebuild(_form: object) -> str:
         key = f"{topics.NAME}:{now:%Y-%m-%dT%H:%M}"  # asked twice in a minute it is one job
         job = jobs.enqueue_job(topics.NAME, by=viewer, now=now, key=f"{key}:{viewer.ref}")
         return reverse("jobs:progress", args=[job.uuid])
@@ -48,7 +48,9 @@ def list_hot_topics(request: Request) -> HttpResponse:
             Column(_("热度"), "warmth", sort="heat", numeric=True),
             Column(_("分析时间"), "made_at"),
         ],
-        actions={"gather": Action(_("重新分析"), gather, note=note % {"n": topics.MIN_PEOPLE}, success="")},
+        actions={
+            "gather": Action(_("重新分析"), enqueue_topics_rebuild, note=note % {"n": topics.MIN_PEOPLE}, success="")
+        },
         primary="gather",
         default_post="gather",
         export=None,

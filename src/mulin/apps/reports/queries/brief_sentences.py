@@ -65,10 +65,10 @@ def build_brief_sentences(brief: Brief, found: BriefEvidence) -> list[Sentence]:
     then, rates = published.get("figures", {}), published.get("rates", {})
     figures = found.figures
 
-    def part(words: str, what: str) -> Clause:
+    def build_count_clause(words: str, what: str) -> Clause:
         return Clause(words, what, figures[what], then.get(what))
 
-    def of(which: RateKind, words: str, place: int, what: str) -> Clause:
+    def build_rate_clause(which: RateKind, words: str, place: int, what: str) -> Clause:
         rate = dict(found.three.list_rates_with_kinds())[which]
         was = rates[which][place] if which in rates else None
         return Clause(words, f"{which}-{what}", (rate.good, rate.n, rate.silent)[place], was)
@@ -77,15 +77,17 @@ def build_brief_sentences(brief: Brief, found: BriefEvidence) -> list[Sentence]:
     n = figures
     first, *others = [
         _build_sentence(
-            part(ngettext("件事", "件事", n["matters"]), "matters"),
+            build_count_clause(ngettext("件事", "件事", n["matters"]), "matters"),
             [
-                part(ngettext("一共说了 %(n)d 次", "一共说了 %(n)d 次", n["voices"]) % {"n": n["voices"]}, "voices"),
-                part(
+                build_count_clause(
+                    ngettext("一共说了 %(n)d 次", "一共说了 %(n)d 次", n["voices"]) % {"n": n["voices"]}, "voices"
+                ),
+                build_count_clause(
                     ngettext("来自 %(n)d 位登记过的居民", "来自 %(n)d 位登记过的居民", n["people"])
                     % {"n": n["people"]},
                     "people",
                 ),
-                part(
+                build_count_clause(
                     ngettext("对不上是哪位的 %(n)d 次", "对不上是哪位的 %(n)d 次", n["nameless"])
                     % {"n": n["nameless"]},
                     "nameless",
@@ -94,39 +96,45 @@ def build_brief_sentences(brief: Brief, found: BriefEvidence) -> list[Sentence]:
             ],
         ),
         _build_sentence(
-            part(ngettext("次有单位答应办", "次有单位答应办", n["promised"]), "promised"),
+            build_count_clause(ngettext("次有单位答应办", "次有单位答应办", n["promised"]), "promised"),
             [
-                part(_("办完 %(n)d 次") % {"n": n["delivered"]}, "delivered"),
-                part(_("办晚了 %(n)d 次") % {"n": n["late"]}, "late"),
-                part(_("答应了又没有办 %(n)d 次") % {"n": n["dropped"]}, "dropped"),
+                build_count_clause(_("办完 %(n)d 次") % {"n": n["delivered"]}, "delivered"),
+                build_count_clause(_("办晚了 %(n)d 次") % {"n": n["late"]}, "late"),
+                build_count_clause(_("答应了又没有办 %(n)d 次") % {"n": n["dropped"]}, "dropped"),
             ],
         ),
         _build_sentence(
-            of(RateKind.SOLVED, ngettext("次评为解决了", "次评为解决了", solved.good), 0, GOOD),
+            build_rate_clause(RateKind.SOLVED, ngettext("次评为解决了", "次评为解决了", solved.good), 0, GOOD),
             [
-                of(RateKind.SOLVED, _append_percentage(_("有人评的 %(n)s 次") % {"n": solved.n}, solved), 1, ALL),
-                part(_("没有解决 %(n)d 次") % {"n": n["not_solved"]}, "not_solved"),
-                part(_("没有人来评 %(n)d 次") % {"n": n["unjudged"]}, "unjudged"),
-                part(_("还在办 %(n)d 次") % {"n": n["running"]}, "running"),
+                build_rate_clause(
+                    RateKind.SOLVED, _append_percentage(_("有人评的 %(n)s 次") % {"n": solved.n}, solved), 1, ALL
+                ),
+                build_count_clause(_("没有解决 %(n)d 次") % {"n": n["not_solved"]}, "not_solved"),
+                build_count_clause(_("没有人来评 %(n)d 次") % {"n": n["unjudged"]}, "unjudged"),
+                build_count_clause(_("还在办 %(n)d 次") % {"n": n["running"]}, "running"),
             ],
         ),
         _build_sentence(
-            of(RateKind.ANSWERED, ngettext("次按时答复", "次按时答复", answered.good), 0, GOOD),
+            build_rate_clause(RateKind.ANSWERED, ngettext("次按时答复", "次按时答复", answered.good), 0, GOOD),
             [
-                of(RateKind.ANSWERED, _append_percentage(_("该答复的 %(n)s 次") % {"n": answered.n}, answered), 1, ALL),
-                of(RateKind.ANSWERED, _("一直没有答复 %(n)d 次") % {"n": answered.silent}, 2, SILENT),
+                build_rate_clause(
+                    RateKind.ANSWERED, _append_percentage(_("该答复的 %(n)s 次") % {"n": answered.n}, answered), 1, ALL
+                ),
+                build_rate_clause(RateKind.ANSWERED, _("一直没有答复 %(n)d 次") % {"n": answered.silent}, 2, SILENT),
             ],
         ),
         _build_sentence(
-            of(RateKind.SATISFIED, ngettext("次过半的人满意", "次过半的人满意", satisfied.good), 0, GOOD),
+            build_rate_clause(
+                RateKind.SATISFIED, ngettext("次过半的人满意", "次过半的人满意", satisfied.good), 0, GOOD
+            ),
             [
-                of(
+                build_rate_clause(
                     RateKind.SATISFIED,
                     _append_percentage(_("了结后有人评的 %(n)s 次") % {"n": satisfied.n}, satisfied),
                     1,
                     ALL,
                 ),
-                of(RateKind.SATISFIED, _("没有人说 %(n)d 次") % {"n": satisfied.silent}, 2, SILENT),
+                build_rate_clause(RateKind.SATISFIED, _("没有人说 %(n)d 次") % {"n": satisfied.silent}, 2, SILENT),
             ],
         ),
     ]

@@ -171,7 +171,7 @@ class MonthFigures:
     def __init__(self) -> None:
         self.found: Counter[tuple[str, str, str]] = Counter()
 
-    def add(self, what: str, place: str, key: str, n: int) -> None:
+    def add_count(self, what: str, place: str, key: str, n: int) -> None:
         """Add a count for one community and key, and to the totals that include it."""
         for path in {"", place}:
             for by in {"", key}:
@@ -195,7 +195,7 @@ def get_month_figures(month: Month, *wanted: str, now: datetime) -> MonthFigures
 def count_month_figures(months: Sequence[Month], wanted: Iterable[str], now: datetime) -> list[MonthFigures]:
     """Count the wanted figures of several months in one query."""
 
-    def text(value: str) -> Value:
+    def build_text_literal(value: str) -> Value:
         return Value(value, output_field=CharField())
 
     parts = []
@@ -204,13 +204,13 @@ def count_month_figures(months: Sequence[Month], wanted: Iterable[str], now: dat
         for month in months:
             named = {
                 "of_month": Value(month.number),
-                "figure": text(what),
+                "figure": build_text_literal(what),
                 "home": select_community_path(kind.path),
-                "key": kind.build_breakdown_key(month) if kind.by else text(""),
+                "key": kind.build_breakdown_key(month) if kind.by else build_text_literal(""),
             }
             found = _list_rows_in_place(kind, month, now).order_by().annotate(**named).values_list(*named)
             parts.append(found.annotate(n=Count("pk", distinct=what == "about")))
     counted = {month.number: MonthFigures() for month in months}
     for number, what, home, key, n in parts[0].union(*parts[1:], all=True) if parts[1:] else parts[0]:
-        counted[number].add(what, home, key, n)
+        counted[number].add_count(what, home, key, n)
     return list(counted.values())

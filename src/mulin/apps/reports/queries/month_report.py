@@ -180,30 +180,41 @@ def _build_report_line(
 
 
 def _build_section_lines(counted: list[MonthFigures], month: Month, now: datetime) -> dict[str, list[ReportLine]]:
-    def whole(*names: str) -> list[ReportLine]:
+    def build_total_lines(*names: str) -> list[ReportLine]:
         return [_build_report_line(counted, get_figure_label(one, month, now), one, month.place) for one in names]
 
-    def keys(what: str) -> list[str]:
+    def list_breakdown_keys(what: str) -> list[str]:
         """Return a figure's breakdown keys, including those that occur only in the compared months."""
         return [*dict.fromkeys(key for found in counted for key in found.list_breakdown_keys(what))]
 
-    def parted(what: str, by: str, names: dict[str, str]) -> list[ReportLine]:
+    def build_breakdown_lines(what: str, by: str, names: dict[str, str]) -> list[ReportLine]:
         return [
-            _build_report_line(counted, names.get(key, key), what, month.place, key=key, by=by) for key in keys(what)
+            _build_report_line(counted, names.get(key, key), what, month.place, key=key, by=by)
+            for key in list_breakdown_keys(what)
         ]
 
     channels = {code: str(label) for code, label in Channel.choices}
-    named = {key: categories.get_category_name(key) for what in ("about", "opened") for key in keys(what)}
+    named = {
+        key: categories.get_category_name(key) for what in ("about", "opened") for key in list_breakdown_keys(what)
+    }
     return {
-        "heard": [*whole("heard"), *parted("heard", "channel", channels), *parted("about", "category", named)],
-        "doing": [*whole("opened"), *parted("opened", "category", named), *whole("promised", "delivered")],
-        "judged": whole("solved", "not_solved", "unjudged", "reopened"),
-        "decided": whole("decided"),
-        "late": whole("late"),
-        "urged": whole("urged", "watched"),
+        "heard": [
+            *build_total_lines("heard"),
+            *build_breakdown_lines("heard", "channel", channels),
+            *build_breakdown_lines("about", "category", named),
+        ],
+        "doing": [
+            *build_total_lines("opened"),
+            *build_breakdown_lines("opened", "category", named),
+            *build_total_lines("promised", "delivered"),
+        ],
+        "judged": build_total_lines("solved", "not_solved", "unjudged", "reopened"),
+        "decided": build_total_lines("decided"),
+        "late": build_total_lines("late"),
+        "urged": build_total_lines("urged", "watched"),
         "topics": [],
-        "raised": whole("raised"),
-        "meetings": whole("meetings"),
+        "raised": build_total_lines("raised"),
+        "meetings": build_total_lines("meetings"),
     }
 
 

@@ -35,7 +35,7 @@ class Period:
     months: tuple[Month, ...]
 
     @classmethod
-    def ending_now(cls, now: datetime, count: int) -> Period:
+    def ending_this_month(cls, now: datetime, count: int) -> Period:
         """Return the period of `count` months that ends with the current month."""
         return cls(
             tuple(Month(number) for number in reversed(list_months_back(int(f"{to_local_date(now):%Y%m}"), count)))
@@ -85,7 +85,7 @@ class Overview:
     late_units: list[LateUnit] = field(default_factory=list)
     buildings: list[Building] = field(default_factory=list)
 
-    def add(self, name: str, group: str, n: int, month: int = 0) -> None:
+    def add_count(self, name: str, group: str, n: int, month: int = 0) -> None:
         """Add a count to its group and to the total."""
         for key in {group, TOTAL}:
             if month:
@@ -126,15 +126,17 @@ class _OverviewCounter:
         today = to_local_date(now)
         self.figures = build_overview_figure_queries(today)
         self.found = Overview(
-            Period.ending_now(now, TREND_MONTHS), Period.ending_now(now, span), rates.get_minimum_sample_on(today)
+            Period.ending_this_month(now, TREND_MONTHS),
+            Period.ending_this_month(now, span),
+            rates.get_minimum_sample_on(today),
         )
 
-    def scope(self, path: str = "place_path") -> Q:
+    def build_place_filter(self, path: str = "place_path") -> Q:
         return Q(**{f"{path}__below": self.place}) if self.place else self.viewer.build_scope_filter(OFFICE, path)
 
     def select_grouped_rows(self, figure: FigureQuery) -> QuerySet[Any]:
         group = F(figure.category) if self.place else select_community_path(figure.path)
-        rows: QuerySet[Any] = figure.rows.filter(self.scope(figure.path)).order_by().annotate(group=group)
+        rows: QuerySet[Any] = figure.rows.filter(self.build_place_filter(figure.path)).order_by().annotate(group=group)
         return rows
 
     def count_by_month(self, name: str, moment: str) -> None:
@@ -145,22 +147,22 @@ class _OverviewCounter:
         )
         monthly = rows.annotate(month=Case(*whens, output_field=IntegerField())).values_list("group", "month")
         for group, month, n in monthly.annotate(n=Count("pk")):
-            self.found.add(name, group, n, month)
+            self.found.add_count(name, group, n, month)
 
     def count_rounds(self) -> None:
         judged = self.figures["judged"]
         ended = judged._replace(rows=judged.rows | self.figures["unjudged"].rows)
         rows = self.select_grouped_rows(ended).filter(end_month__in=[month.number for month in self.found.year.months])
         for group, month, result, n in rows.values_list("group", "end_month", "result").annotate(n=Count("pk")):
-            self.found.add("unjudged" if result == RoundResult.UNJUDGED else "judged", group, n, month)
-            self.found.add("solved", group, n if result == RoundResult.SOLVED else 0, month)
+            self.found.add_count("unjudged" if result == RoundResult.UNJUDGED else "judged", group, n, month)
+            self.found.add_count("solved", group, n if result == RoundResult.SOLVED else 0, month)
 
     def count_due_commitments(self) -> None:
         period = self.found.period
         rows = self.select_grouped_rows(self.figures["due"]).filter(due_on__range=(period.first_day, period.last_day))
         for group, due, kept in rows.values_list("group").annotate(n=Count("pk"), kept=Count("pk", filter=ON_TIME)):
-            self.found.add("due", group, due)
-            self.found.add("on-time", group, kept)
+            self.found.add_count("due", group, due)
+            self.found.add_count("on-time", group, kept)
 
     def count_open_matters(self) -> None:
         live = Matter.objects.filter(phase__in=[*LIVE])
@@ -171,8 +173,8 @@ class _OverviewCounter:
         rows = self.select_grouped_rows(self.figures["opened"]._replace(rows=live))
         for group, *counts in rows.values_list("group").annotate(**states):
             for name, n in zip(STATES, counts, strict=True):
-                self.found.add(name, group, n)
-        late = live.filter(self.scope(), due_at__lte=self.now)
+                self.found.add_count(name, group, n)
+        late = live.filter(self.build_place_filter(), due_at__lte=self.now)
         units = late.values_list("holder__uuid", "holder__name", "holder__name_en")
         self.found.late_units = [
             LateUnit(str(uuid), *rest)
@@ -180,20 +182,20 @@ class _OverviewCounter:
         ]
 
     def count_buildings(self) -> None:
-        rows = self.figures["pinned"].rows.filter(self.scope())
+        rows = self.figures["pinned"].rows.filter(self.build_place_filter())
         places = rows.values_list("place__path", "place__lon_e7", "place__lat_e7")
         counted = places.annotate(n=Count("pk"), late=Count("pk", filter=Q(due_at__lte=self.now)))
         self.found.buildings = [Building(*row) for row in counted.order_by("-n", "-late", "place__path")]
 
-    def count_requests(self) -> None:
+    def count_voices(self) -> None:
         month, waits = self.found.year.months[-1], Q(state=Voice.State.WAITING)
-        rows = Voice.objects.filter(self.scope(), waits | match_voices_in_month(month)).order_by()
+        rows = Voice.objects.filter(self.build_place_filter(), waits | match_voices_in_month(month)).order_by()
         counted = rows.values_list(select_community_path(), "channel").annotate(
             waiting=Count("pk", filter=waits), heard=Count("pk", filter=match_voices_in_month(month))
         )
         for home, channel, waiting, heard in counted:
-            self.found.add("waiting", home, waiting)
-            self.found.add("heard", home, heard)
+            self.found.add_count("waiting", home, waiting)
+            self.found.add_count("heard", home, heard)
             self.found.channels += Counter({(channel, home): heard})
 
     def count_all(self) -> Overview:
@@ -203,7 +205,7 @@ class _OverviewCounter:
         self.count_due_commitments()
         self.count_open_matters()
         self.count_buildings()
-        self.count_requests()
+        self.count_voices()
         return self.found
 
 

@@ -153,11 +153,11 @@ def _project_outlines(shown: Sequence[MapCommunity]) -> tuple[list[tuple[MapComm
     south, north = min(y for _x, y in every), max(y for _x, y in every)
     scale = (WIDTH - 2 * EDGE) / ((east - west) or 1)
 
-    def spot(x: float, y: float) -> Spot:
+    def project_point(x: float, y: float) -> Spot:
         return EDGE + round((x - west) * scale), EDGE + round((north - y) * scale * LATITUDE_STRETCH / 1000)
 
-    drawn = [(one, [spot(x, y) for x, y, *_ in ring]) for one, ring in found]
-    return drawn, spot(west, south)[1] + EDGE
+    drawn = [(one, [project_point(x, y) for x, y, *_ in ring]) for one, ring in found]
+    return drawn, project_point(west, south)[1] + EDGE
 
 
 def _lay_out_area(one: MapCommunity, ring: Sequence[Spot], taken: Sequence[Box], most: int, height: int) -> DrawnArea:
@@ -201,11 +201,11 @@ def _place_mark(number: int, box: Box, taken: list[Box], height: int) -> TopicMa
     ]
     inside = [(x, y) for x, y in spots if half <= x <= WIDTH - half and half <= y <= height - half] or spots
 
-    def crowd(spot: Spot) -> int:
+    def count_overlaps(spot: Spot) -> int:
         mine = (spot[0] - half, spot[1] - half, spot[0] + half, spot[1] + half)
         return sum(do_boxes_overlap(mine, other) for other in taken)
 
-    x, y = min(inside, key=crowd)
+    x, y = min(inside, key=count_overlaps)
     taken.append((x - half, y - half, x + half, y + half))
     return TopicMark(number, x, y)
 

@@ -136,7 +136,7 @@ def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
         form.set_queryset("fill", None)
         return form
 
-    def move(_form: object) -> str:
+    def send_or_receive(_form: object) -> str:
         messages.success(
             request, describe_box_status(*boxes.send_or_receive_box(box=row, station=here, by=viewer, now=now))
         )
@@ -145,7 +145,7 @@ def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
     actions = {
         "move": Action(
             _("签收书箱") if row.sent_at else _("发出书箱"),
-            move,
+            send_or_receive,
             offered=own_end in ends and row.target is not None,
             success="",
             icon="send",

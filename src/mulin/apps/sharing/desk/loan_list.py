@@ -86,7 +86,7 @@ def _build_borrower_cell(row: LoanRow) -> Cell:
 
 
 def _build_bulk_renewal_action(request: Request, rows: list[LoanRow]) -> Action:
-    def renew(_form: object) -> None:
+    def renew_selected_loans(_form: object) -> None:
         for loan in (row.loan for row in rows):
             with catch_refusal() as tried:
                 due = lending.renew_loan(loan=loan, by=request.viewer, now=timezone.now()).due_on
@@ -96,7 +96,7 @@ def _build_bulk_renewal_action(request: Request, rows: list[LoanRow]) -> Action:
             if tried.refusal:
                 messages.warning(request, _("%(name)s：%(why)s") % {"name": loan.item, "why": tried.why})
 
-    return Action(_("批量续借"), renew, success="", note=_("逐件按借用规则续借，不能续借的会说明原因。"))
+    return Action(_("批量续借"), renew_selected_loans, success="", note=_("逐件按借用规则续借，不能续借的会说明原因。"))
 
 
 @declare_page_access(signed_in=True, post=True)

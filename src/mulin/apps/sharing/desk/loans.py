@@ -120,7 +120,7 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
     how: dict[str, Any] = {"loan": loan, "by": request.viewer, "now": now}
     waits, dated, behalf = loan.state in WAITING_STATES, not loan.item.is_book, _("代借用人办理")
 
-    def confirm(_form: object) -> None:
+    def confirm_reservation(_form: object) -> None:
         day = format_short_date(reservations.confirm_weekly_reservation(**how))
         messages.success(request, _("已确认，下次确认不晚于%(day)s。") % {"day": day})
 
@@ -151,7 +151,7 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
         ),
         "confirm": Action(
             _("确认继续使用"),
-            confirm,
+            confirm_reservation,
             offered=waits and bool(loan.confirm_by),
             success="",
             icon="check",
@@ -182,7 +182,7 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
     how: dict[str, Any] = {"loan": loan, "by": request.viewer, "now": now}
     out = loan.state == State.OUT
 
-    def renew(*, anyway: bool) -> None:
+    def renew_and_flash_due_date(*, anyway: bool) -> None:
         day = format_short_date(lending.renew_loan(anyway=anyway, **how).due_on)
         messages.success(request, _("%(thing)s现在可以借到%(day)s。") % {"thing": loan.item, "day": day})
 
@@ -197,7 +197,7 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
         ),
         "renew": Action(
             _("续借"),
-            lambda form: renew(**form.cleaned_data),
+            lambda form: renew_and_flash_due_date(**form.cleaned_data),
             RenewalForm,
             offered=out and loan.item.kind != ItemKind.ROOM,
             success="",
@@ -205,7 +205,7 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
             note=_("按借用规则顺延到期日。超出规则的续借会记在这条记录上。"),
         ),
         "renew_anyway": Action(
-            _("续借"), lambda _form: renew(anyway=True), offered=False, success=""
+            _("续借"), lambda _form: renew_and_flash_due_date(anyway=True), offered=False, success=""
         ),  # older pages post it
         "fetch": Action(
             _("安排上门取书"),

@@ -92,7 +92,7 @@ def send_form_to_communities(
             note=note,
             file_name=fill.file_name,
             blank=opened.data,
-            setup=setup.dump(),
+            setup=setup.to_json(),
             day=opened.day,
             due_on=due_on,
             sent_by=by.ref,
@@ -204,7 +204,7 @@ def _merge_community_counts(joined: FillPlan, figures: str) -> None:
 
 def _append_community_rows(joined: FillPlan, opened: OpenForm, fill: Fill, households: int) -> int:
     """Append a community's rows with current roll values; return the last household number used."""
-    theirs = replace(opened, setup=FormSetup.load(fill.setup), place=fill.place)
+    theirs = replace(opened, setup=FormSetup.from_json(fill.setup), place=fill.place)
     plan = build_fill_plan(theirs, log=True, reported=list_people_in_fill(fill, opened.viewer))
     require(not plan.refusal, plan.refusal)
     numbered = [key for key, one in theirs.setup.slots.items() if one.source == HOUSEHOLD_SERIAL]
@@ -225,7 +225,7 @@ def merge_collection_answers(
     answers = collection.answers.exclude(fill=None).select_related("fill__place").defer("fill__file")
     fills = [answer.fill for answer in answers.order_by("place__kind", "place_path") if answer.fill]
     require(fills, _("还没有社区报送。"))
-    data, setup = bytes(collection.blank), FormSetup.load(collection.setup)
+    data, setup = bytes(collection.blank), FormSetup.from_json(collection.setup)
     top = Place.objects.get(path=collection.place_path)
     opened = OpenForm(data, parse_form_file(data, setup, by), setup, top, collection.day, by, now)
     joined, households = FillPlan(), 0

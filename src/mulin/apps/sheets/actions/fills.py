@@ -60,7 +60,9 @@ def _parse_uploaded_form(upload: Upload, place: Place, viewer: Viewer, now: date
     )
     if first.layout is None or upload.head_row or initial_setup.find_remembered_form(first, ""):
         return first
-    stored = map(FormSetup.load, RememberedForm.objects.order_by("-saved_at", "-pk").values_list("setup", flat=True))
+    stored = map(
+        FormSetup.from_json, RememberedForm.objects.order_by("-saved_at", "-pk").values_list("setup", flat=True)
+    )
     for sheet, rows in dict.fromkeys((one.sheet, tuple(one.head_rows or ())) for one in stored):
         if (sheet or rows) and sheet in {"", *first.layout.sheets}:
             with catch_refusal():
@@ -73,7 +75,7 @@ def _parse_uploaded_form(upload: Upload, place: Place, viewer: Viewer, now: date
 
 def _apply_remembered_setup(opened: OpenForm, form: RememberedForm, title: str, last: Fill | None) -> OpenForm:
     """Apply a remembered setup. Under another title, only the columns carry over, not the query or recipient."""
-    setup = FormSetup.load(last.setup if last else form.setup)
+    setup = FormSetup.from_json(last.setup if last else form.setup)
     # Which rows are examples, and whether old rows are to go, must be judged anew for a file with people in it.
     came_filled = opened.layout is not None and opened.layout.kind == "rows"
     if setup.sheet and setup.sheet != opened.form.sheet:  # another sheet with the same headings lists other people
@@ -121,7 +123,7 @@ def start_form_fill(*, upload: Upload, place: Place, by: Viewer, now: datetime, 
         file_name=name,
         file=encryption.encrypt_upload(upload.data, upload.secret) if sealed else upload.data,
         sealed=sealed,
-        setup=setup.dump(),
+        setup=setup.to_json(),
         answers=json.dumps({"person": str(person)}) if person else "",
         day=initial_setup.propose_date_after_fill(opened.form.day, last, now),
         made_by=by.ref,
@@ -144,7 +146,7 @@ def update_form_fill(
         if not by.can(FILL_PERMISSION, place.path):
             raise Http404
         fill.place, fill.place_path = place, place.path
-    fill.setup, fill.day = setup.dump(), day or fill.day
+    fill.setup, fill.day = setup.to_json(), day or fill.day
     fill.answers = json.dumps({**json.loads(fill.answers or "{}"), **(answers or {})}, ensure_ascii=False)
     fill.save(update_fields=["setup", "day", "place", "place_path", "answers"])
 
@@ -166,7 +168,7 @@ def remember_form_setup(*, fill: Fill, opened: OpenForm, by: Viewer, now: dateti
     gate.require_permission(by, "change", fill)
     kept = {
         "title": fill.title,
-        "setup": opened.setup.strip_local_values().dump(),
+        "setup": opened.setup.strip_local_values().to_json(),
         "one_person": opened.setup.mode == RowMode.ONE,
     }
     blank = _extract_blank_form(fill, opened)
@@ -206,7 +208,7 @@ def log_form_handover(opened: OpenForm, plan: FillPlan, recipient: str, purpose:
 
 def mark_fill_done(fill: Fill, opened: OpenForm, plan: FillPlan) -> None:
     """Mark a fill as done and record who was on its list."""
-    fill.setup, fill.done_at, fill.rows = opened.setup.dump(), opened.now, len(plan.lines)
+    fill.setup, fill.done_at, fill.rows = opened.setup.to_json(), opened.now, len(plan.lines)
     fill.save(update_fields=["setup", "done_at", "rows"])
     listed = {line.item.person for line in plan.lines if line.item.person} if opened.setup.mode in LISTS else set()
     fill.listed.all().delete()

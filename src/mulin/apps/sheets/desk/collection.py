@@ -117,15 +117,15 @@ def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
     """Show which communities have answered a form collection, and serve the merged file."""
     viewer, now = request.viewer, timezone.now()
     collection = gate.get_visible_or_404(Collection.objects.all(), viewer, "read", uuid=uuid)
-    answers, setup = _build_answer_rows(collection, viewer), FormSetup.load(collection.setup)
+    answers, setup = _build_answer_rows(collection, viewer), FormSetup.from_json(collection.setup)
     waiting = [one["answer"].place.title for one in answers if not one["answer"].fill_id]
     is_open, of_this = collection.closed_at is None, {"collection": collection, "by": viewer}
 
-    def join(form: HandOverForm) -> HttpResponse:
+    def download_merged_file(form: HandOverForm) -> HttpResponse:
         given = {name: form.cleaned_data.get(name, "") for name in ("recipient", "purpose")}
         return serve_filled_file(*collections.merge_collection_answers(**of_this, **given, now=now))  # type: ignore[arg-type]
 
-    def send_back(form: ReturnAnswerForm) -> None:
+    def return_answer_to_community(form: ReturnAnswerForm) -> None:
         answer = gate.get_visible_or_404(
             collection.answers.all(), viewer, "read", uuid=parse_uuid(request.GET.get("row", ""))
         )
@@ -137,7 +137,7 @@ def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
     actions = {
         "join": Action(
             _("下载汇总表"),
-            join,
+            download_merged_file,
             partial(HandOverForm, initial=initial, names_people=names_people),
             offered=len(waiting) < len(answers),
             success="",
@@ -160,7 +160,12 @@ def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
             icon="check",
         ),
         "return": Action(
-            _("退回修改"), send_back, ReturnAnswerForm, offered=is_open, in_menu=False, success=_("已退回。")
+            _("退回修改"),
+            return_answer_to_community,
+            ReturnAnswerForm,
+            offered=is_open,
+            in_menu=False,
+            success=_("已退回。"),
         ),
     }
     context = {"collection": collection, "answers": answers, "due": _build_deadline_cell(collection, done=not waiting)}
@@ -184,7 +189,7 @@ def show_collection_task(request: Request, uuid: UUID) -> HttpResponse:
     )
     collection = answer.collection
 
-    def start(_form: object) -> str:
+    def start_filling(_form: object) -> str:
         fill = collections.start_collection_answer(answer=answer, by=viewer, now=timezone.now())
         return reverse("sheets:fill", args=[fill.uuid])
 
@@ -197,5 +202,5 @@ def show_collection_task(request: Request, uuid: UUID) -> HttpResponse:
         facts="sheets/collection_facts.html",
         context=lambda: {**context, "due": _build_deadline_cell(collection, done=bool(answer.fill_id))},
     )
-    action = Action(_("开始填报"), start, offered=collection.closed_at is None, success="", in_menu=False)
+    action = Action(_("开始填报"), start_filling, offered=collection.closed_at is None, success="", in_menu=False)
     return serve_record(request, record, {"start": action})

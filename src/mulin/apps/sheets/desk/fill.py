@@ -122,7 +122,7 @@ class FillPage:
         """Submit the fill to the office as the community's answer."""
         collections.submit_collection_answer(fill=self.fill, opened=self.opened, by=self.viewer, now=self.opened.now)
 
-    def build_corrections(self) -> dict[str, Action]:
+    def build_correction_actions(self) -> dict[str, Action]:
         """Return the actions that change what is filled in."""
         opened, collected, start = self.opened, self.fill.collection_id is not None, self.request.GET.get("start", "")
         by_row = any(one.source == BY_ROW for one in self.setup.slots.values())
@@ -184,7 +184,7 @@ class FillPage:
             "recipient": setup.recipient or (_("社区公示栏") if setup.wall else ""),
             "purpose": setup.purpose or self.fill.title,
         }
-        actions = self.build_corrections()
+        actions = self.build_correction_actions()
         one_press = not self.find_next_step()
         actions["download"] = Action(
             _("换个单位或用途下载") if one_press else _("下载填好的表"),
@@ -265,7 +265,7 @@ def _show_closed_fill(request: Request, fill: Fill, record: Record) -> HttpRespo
         links = [Link(_("查看填报任务"), reverse("sheets:answer", args=[answer.uuid]))]
     context = {
         "fill": fill,
-        "setup": FormSetup.load(fill.setup),
+        "setup": FormSetup.from_json(fill.setup),
         "by": get_public_actor_names([fill.made_by]).get(fill.made_by, ""),
     }
     context["reported"] = answer is not None and answer.fill_id == fill.pk

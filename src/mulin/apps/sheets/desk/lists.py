@@ -59,7 +59,7 @@ def list_form_tabs(viewer: Viewer) -> list[ListTab]:
 def build_upload_action(request: Request, person: Person | None = None) -> Action:
     """Return the action that starts a fill from an uploaded form."""
 
-    def run(form: UploadForm) -> HttpResponse:
+    def start_fill_from_upload(form: UploadForm) -> HttpResponse:
         file, secret = form.cleaned_data["file"], encryption.get_browser_secret(request)
         fill = start_form_fill(
             upload=Upload(file.name, file.read(), secret, form.cleaned_data["head_row"]),
@@ -72,7 +72,7 @@ def build_upload_action(request: Request, person: Person | None = None) -> Actio
 
     return Action(
         _("上传表格"),
-        run,
+        start_fill_from_upload,
         partial(UploadForm, viewer=request.viewer, home=find_community_of_path(person.place_path) if person else None),
         note=_("下一步先看填出来的样子，再下载。已经有名单的文件只加密暂存一天，只有这个浏览器打得开。"),
         success="",
@@ -91,7 +91,7 @@ def _list_remembered_forms(viewer: Viewer) -> QuerySet[RememberedForm]:
 
 
 def _describe_form_mode(form: RememberedForm) -> str:
-    mode = RowMode(FormSetup.load(form.setup).mode)
+    mode = RowMode(FormSetup.from_json(form.setup).mode)
     return str(MODES.get(mode, _("一件事一行")))
 
 
@@ -102,14 +102,19 @@ def _build_refill_cell(form: RememberedForm, query: dict[str, str] | None = None
 
 
 def _build_bulk_delete_action(viewer: Viewer, ticked: list[RememberedForm]) -> Action:
-    def run(_form: object) -> None:
+    def delete_ticked_forms(_form: object) -> None:
         require(
             all(gate.has_permission(viewer, "forget", one) for one in ticked), _("只有街道办和最后保存的人可以删除。")
         )
         for one in ticked:
             delete_remembered_form(form=one, by=viewer)
 
-    return Action(_("删除"), run, note=_("全街道都不再记得这些表的填法，下次上传要重新核对。"), success=_("已删除。"))
+    return Action(
+        _("删除"),
+        delete_ticked_forms,
+        note=_("全街道都不再记得这些表的填法，下次上传要重新核对。"),
+        success=_("已删除。"),
+    )
 
 
 @declare_page_access(verb=FILL_PERMISSION, post=True)
@@ -213,7 +218,8 @@ def list_form_fills(request: Request) -> HttpResponse:
             Column(gettext_lazy("统计到哪天"), "day", sort="day"),
             Column(gettext_lazy("行数"), lambda fill: fill.rows if fill.done_at else "", numeric=True),
             Column(
-                gettext_lazy("交给哪个单位"), lambda fill: FormSetup.load(fill.setup).recipient if fill.done_at else ""
+                gettext_lazy("交给哪个单位"),
+                lambda fill: FormSetup.from_json(fill.setup).recipient if fill.done_at else "",
             ),
             Column(gettext_lazy("完成时间"), lambda fill: fill.done_at or Cell(_("草稿"), style="tag"), sort="done_at"),
         ],

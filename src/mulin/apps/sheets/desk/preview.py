@@ -132,7 +132,7 @@ class FillPreview:
     def rows(self) -> list[tuple[str, list[Cell]]]:
         """Return (label, cells) for the first rows of a list, or for the rows of a count table."""
         return [
-            (self._name_line(line), [self._build_cell(line, one, n) for one in self.columns])
+            (self._get_row_label(line), [self._build_cell(line, one, n) for one in self.columns])
             for n, line in enumerate(self.shown, 1)
         ]
 
@@ -146,7 +146,7 @@ class FillPreview:
         """Return the labelled sections of a new list; empty for a count table or a pre-filled sheet."""
         return self.opened.layout.parts if self.opened.layout and not (self.opened.has_rows or self.is_counts) else ()
 
-    def _name_line(self, line: PlannedRow) -> str:
+    def _get_row_label(self, line: PlannedRow) -> str:
         return self._parts[line.part].label if self._parts else line.item.label if self.has_labels else ""
 
     @property
@@ -225,7 +225,7 @@ class FillPreview:
     @property
     def remarks(self) -> list[str]:
         """Return the remaining warnings that the worker should read before handing in the file."""
-        return [*self._explain_empty_counts(), *self._explain_values(), *self._explain_file()]
+        return [*self._explain_empty_counts(), *self._list_value_warnings(), *self._list_file_warnings()]
 
     def _explain_empty_counts(self) -> Iterator[str]:
         reasons: dict[str, list[tuple[str, str]]] = {}
@@ -243,7 +243,7 @@ class FillPreview:
             rest = dict.fromkeys(self.slots[key].label for label, key in cells if label not in rows)
             yield _("%(labels)s：%(why)s，留空，不写 0。") % {"labels": _("、").join((*rows, *rest)), "why": why}
 
-    def _explain_values(self) -> Iterator[str]:
+    def _list_value_warnings(self) -> Iterator[str]:
         opened, plan = self.opened, self.plan
         for key, number in plan.unrecorded.items():
             if number:
@@ -272,7 +272,7 @@ class FillPreview:
         if waiting := sum(key in asked and value is None for line in plan.lines for key, value in line.cells.items()):
             yield _("还有 %(n)s 格要您在“逐行核对”里选择。") % {"n": waiting}
 
-    def _explain_file(self) -> Iterator[str]:
+    def _list_file_warnings(self) -> Iterator[str]:
         if self.filled is None:
             return
         yield from map(_explain_cell_problem, self.filled.problems[:SHOWN_NAMES])

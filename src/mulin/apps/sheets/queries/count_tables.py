@@ -224,24 +224,24 @@ class ResidentCounter:
             return Measure()  # 总人数 beside 60岁以上人数 is more than the old people of the title
         return Measure(tuple(one for one in conditions if one.key not in spoken))
 
-    def leans_on_title(self, across: Sequence[Measure | None], down: Sequence[Measure | None]) -> bool:
+    def depends_on_title(self, across: Sequence[Measure | None], down: Sequence[Measure | None]) -> bool:
         """Return whether only the title can say who is counted, as some cell names at most a place, sex and age.
 
         A label that says that all residents are meant makes the title unnecessary.
         """
 
-        def has_plain(measures: Sequence[Measure | None]) -> bool:
+        def has_generic_label(measures: Sequence[Measure | None]) -> bool:
             return any(one and all(part.key in {*AREAS, "sex", "age"} for part in one.conditions) for one in measures)
 
         general = any(EVERYBODY.search(slot.label) for slot in self.opened.slots if not slot.blank)
-        return not general and has_plain(across) and (not down or has_plain(down))
+        return not general and has_generic_label(across) and (not down or has_generic_label(down))
 
-    def read_part(self, label: str) -> Measure | None:
+    def parse_section_label(self, label: str) -> Measure | None:
         """Parse the label of a list's section into the residents that it denotes; None if not understood."""
         area = self._parse_area_label(label, self.opened.place.path)
         return Measure((area,)) if area else labels.parse_count_label(label, self.vocabulary, title=True)
 
-    def find_members(self, measure: Measure | None) -> set[int] | None:
+    def find_matching_resident_ids(self, measure: Measure | None) -> set[int] | None:
         """Return the ids of the residents who meet a measure's conditions; None if it has none or one is off limits."""
         sets = [self._get_matching_residents(one) for one in measure.conditions] if measure else []
         known = [one[0] for one in sets if one]

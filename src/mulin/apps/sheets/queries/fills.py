@@ -33,7 +33,7 @@ def open_stored_fill(fill: Fill, viewer: Viewer, now: datetime, secret: str = ""
     data = bytes(fill.file)
     if not (data := encryption.decrypt_upload(data, secret) if fill.sealed and data else data):
         return None
-    setup, answers = FormSetup.load(fill.setup), json.loads(fill.answers or "{}")
+    setup, answers = FormSetup.from_json(fill.setup), json.loads(fill.answers or "{}")
     return OpenForm(data, parse_form_file(data, setup, viewer), setup, fill.place, fill.day, viewer, now, answers)
 
 

@@ -102,15 +102,15 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
     slots, texts = list_form_slots(opened.form), " ".join((title, *opened.form.notes))
     columns, blanks = [slot for slot in slots if not slot.blank], [slot for slot in slots if slot.blank]
 
-    def find(heading: str) -> str:
+    def find_fact_key(heading: str) -> str:
         fact = facts.find_fact_by_heading(heading, opened.catalogue.values())
         return fact.key if fact else ""
 
-    proposed = headings.propose_slot_sources(columns, find)
+    proposed = headings.propose_slot_sources(columns, find_fact_key)
     source = _find_row_source(opened, columns, insist=mode == RowMode.SOURCE)
     mode = mode or _propose_mode(opened, columns, proposed, texts, has_source=source is not None)
     if mode == RowMode.ONE:
-        proposed = headings.propose_slot_sources(blanks, find)
+        proposed = headings.propose_slot_sources(blanks, find_fact_key)
     elif mode == RowMode.SOURCE:
         proposed = headings.map_slots_to_source_columns(columns, source) if source else {}
     elif mode == RowMode.COUNTS:
@@ -196,7 +196,7 @@ def _propose_from_remembered_forms(opened: OpenForm, unknown: Sequence[Slot]) ->
     }
     chosen: dict[str, set[str]] = {}
     for stored in RememberedForm.objects.values_list("setup", flat=True) if wanted else ():
-        setup = FormSetup.load(stored)
+        setup = FormSetup.from_json(stored)
         for key in wanted & setup.slots.keys() if setup.mode != RowMode.SOURCE else ():
             if setup.slots[key].fact in opened.catalogue:
                 chosen.setdefault(key, set()).add(setup.slots[key].source)

@@ -131,13 +131,13 @@ class CellFormatter:
             _strip_printed_suffix(value, slot), slot, assignment, title=title, notes=self.notes
         )
         if report:
-            self._note_code_or_gap(item, slot, value, spelt, is_yes_no=is_yes_no)
+            self._record_new_code_or_missing_value(item, slot, value, spelt, is_yes_no=is_yes_no)
         return spelt.value
 
     def _is_private_column(self, slot: Slot) -> bool:
         return self.opened.setup.get(slot).fact in self.private
 
-    def _note_code_or_gap(
+    def _record_new_code_or_missing_value(
         self, item: RowSubject, slot: Slot, value: Value, spelt: FormattedValue, *, is_yes_no: bool
     ) -> None:
         if spelt.word:

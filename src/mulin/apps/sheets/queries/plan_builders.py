@@ -91,7 +91,10 @@ def _share_out(opened: OpenForm, plan: FillPlan, found: Sequence[RowSubject]) ->
     if not parts:
         return [(0, item) for item in found]
     counter = count_tables.ResidentCounter(opened)
-    members = [counter.find_members(one) for one in separate_age_bands([counter.read_part(one.label) for one in parts])]
+    members = [
+        counter.find_matching_resident_ids(one)
+        for one in separate_age_bands([counter.parse_section_label(one.label) for one in parts])
+    ]
     require(opened.setup.mode == RowMode.PEOPLE and None not in members, _explain_parts(opened))
     fits = [
         (item, [n for n, some in enumerate(members) if item.person and item.person.pk in (some or ())])
@@ -181,7 +184,7 @@ def _plan_count_table(speller: CellFormatter) -> None:
     ]
     rows = [slot for slot in opened.slots if slot.row]
     across, down = counter.parse_axis_measures(columns), counter.parse_axis_measures(rows)
-    if opened.setup.query is None and counter.leans_on_title(across, down):
+    if opened.setup.query is None and counter.depends_on_title(across, down):
         clear = propose_resident_query(opened, opened.form.title, counting=True) is not None
         require(
             clear, _("从标题看不出这张表统计哪些人。请在“范围和日期”里选好再保存；统计全部居民的，不选条件直接保存。")
@@ -192,7 +195,7 @@ def _plan_count_table(speller: CellFormatter) -> None:
         one.key: counter.describe_measure(read) for one, read in zip(columns + rows, across + down, strict=True)
     }
 
-    def count_line(line: PlannedRow, measure: Measure | None, label: str, row: Row | None = None) -> PlannedRow:
+    def fill_row_counts(line: PlannedRow, measure: Measure | None, label: str, row: Row | None = None) -> PlannedRow:
         for slot, other in zip(columns, across, strict=True):
             number = slot.column.number if slot.column else 0
             theirs = row.values.get(number) if row else None
@@ -210,7 +213,7 @@ def _plan_count_table(speller: CellFormatter) -> None:
 
     if rows and opened.layout:
         for slot, measure, row in zip(rows, down, list_named_rows(opened.layout), strict=True):
-            line = count_line(PlannedRow(RowSubject(slot.label, ""), row=slot.row), measure, slot.label, row)
+            line = fill_row_counts(PlannedRow(RowSubject(slot.label, ""), row=slot.row), measure, slot.label, row)
             _add_typed_figures(speller, line, slot, row)
             plan.lines.append(line)
         return
@@ -227,7 +230,7 @@ def _plan_count_table(speller: CellFormatter) -> None:
     for measure, community, grid in units:
         item = RowSubject(f"{community} {grid}".strip(), "", {FACT + "community": community, FACT + "grid": grid})
         item.values[FACT + "street"] = top.name if top else None
-        plan.lines.append(count_line(speller.build_planned_row(item, _list_writable_columns(opened)), measure, ""))
+        plan.lines.append(fill_row_counts(speller.build_planned_row(item, _list_writable_columns(opened)), measure, ""))
 
 
 def _add_typed_figures(speller: CellFormatter, line: PlannedRow, slot: Slot, row: Row) -> None:

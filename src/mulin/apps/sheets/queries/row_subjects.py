@@ -110,19 +110,19 @@ def load_person_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -
     """Return a row subject with values for each person. With `log`, access to sensitive values is logged."""
     sources = _list_used_sources(opened)
 
-    def load(some: Iterable[Person], *prefixes: str) -> dict[int, dict[str, facts.Value]]:
+    def load_facts(some: Iterable[Person], *prefixes: str) -> dict[int, dict[str, facts.Value]]:
         keys = _list_needed_fact_keys(opened, sources, *prefixes)
         return facts.load_fact_values(
             some, keys, viewer=opened.viewer, now=opened.now, day=opened.day, purpose=PURPOSE, log=log
         )
 
-    own, items = load(people, FACT, OR_NO, IS), [build_person_subject(person) for person in people]
+    own, items = load_facts(people, FACT, OR_NO, IS), [build_person_subject(person) for person in people]
     for person, item in zip(people, items, strict=True):
         item.values = _map_sources_to_values(opened, sources, own[person.pk])
     if of_heads := [source for source in sources if source.startswith(HEAD)]:
         homes = facts.group_households(people, viewer=opened.viewer, day=opened.day, now=opened.now)
         heads = {one.pk: home.head for home in homes if home.has_head for one in home.chosen}
-        theirs = load(set(heads.values()), HEAD)
+        theirs = load_facts(set(heads.values()), HEAD)
         for person, item in zip(people, items, strict=True):
             if head := heads.get(person.pk):
                 item.people += (head.uuid,)

@@ -186,9 +186,9 @@ def separate_age_bands(measures: Sequence[Measure | None]) -> list[Measure | Non
     spans = {one.values[0] for measure in measures if measure for one in measure.conditions if one.key == "age"}
     starts = {span.partition("..")[0] for span in spans}
 
-    def shorten(condition: Condition) -> Condition:
+    def trim_overlapping_band(condition: Condition) -> Condition:
         low, _dots, high = condition.values[0].partition("..")
         overlaps = condition.key == "age" and high and high != low and high in starts
         return Condition("age", (f"{low}..{int(high) - 1}",)) if overlaps else condition
 
-    return [one and replace(one, conditions=tuple(map(shorten, one.conditions))) for one in measures]
+    return [one and replace(one, conditions=tuple(map(trim_overlapping_band, one.conditions))) for one in measures]

@@ -116,12 +116,12 @@ class FormSetup:
         """Return a slot's assignment; an unassigned or read-only slot gets an empty one."""
         return self.slots.get(slot.key, SlotAssignment()) if slot.writable else SlotAssignment()
 
-    def dump(self) -> str:
+    def to_json(self) -> str:
         """Serialise the setup to JSON."""
         return json.dumps(asdict(self), ensure_ascii=False, sort_keys=True)
 
     @classmethod
-    def load(cls, text: str) -> FormSetup:
+    def from_json(cls, text: str) -> FormSetup:
         """Parse a setup from its stored JSON."""
         stored: dict[str, Any] = json.loads(text)
         return cls(**{**stored, "slots": {key: SlotAssignment(**one) for key, one in stored["slots"].items()}})

@@ -122,7 +122,7 @@ def create_survey(*, plan: SurveyPlan, by: Viewer, now: datetime, key: str = "")
 
 
 def save_survey_questions(survey: Survey, questions: list[Question]) -> None:
-    survey.questions = canon.to_canonical_json([one.plain() for one in questions])
+    survey.questions = canon.to_canonical_json([one.to_stored_dict() for one in questions])
     survey.save(update_fields=["questions"])
 
 

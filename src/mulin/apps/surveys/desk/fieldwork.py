@@ -117,11 +117,11 @@ def _record_visit(request: Request, rows: QuerySet[Invitation]) -> HttpResponse:
 
 
 def _build_visit_column(path: str, outcome: str) -> Column:
-    def build_button(row: Invitation) -> Cell:
+    def build_outcome_button(row: Invitation) -> Cell:
         address = f"{path}?household={row.uuid}&result={outcome}"
         return Cell() if row.outcome == ANSWERED else Cell(OUTCOMES[outcome], post=address)
 
-    return Column(_("记为%(outcome)s") % {"outcome": OUTCOMES[outcome]}, build_button)
+    return Column(_("记为%(outcome)s") % {"outcome": OUTCOMES[outcome]}, build_outcome_button)
 
 
 @declare_page_access(verb="voice.record", post=True)
@@ -136,11 +136,11 @@ def list_sampled_households(request: Request, number: str) -> HttpResponse:
     if request.method == "POST" and not get_requested_action(request):
         return _record_visit(request, drawn)
 
-    def name_door(row: Invitation) -> Cell:
+    def build_door_cell(row: Invitation) -> Cell:
         door = row.household.door.title if row.household and row.household.door else row.place_path
         return Cell(door, note=get_community_title(row.place_path) if len(places) > 1 else "")
 
-    def build_printing(ticked: list[Invitation]) -> Action:
+    def build_print_action(ticked: list[Invitation]) -> Action:
         return Action(_("打印问卷"), partial(_print_questionnaires, request, one, ticked), PrintSizeForm, success="")
 
     printing = reverse("surveys:forms", args=[number])
@@ -155,13 +155,13 @@ def list_sampled_households(request: Request, number: str) -> HttpResponse:
             build_place_filter(places),
         ],
         columns=[
-            Column(_("门牌"), name_door, sort="place_path"),
+            Column(_("门牌"), build_door_cell, sort="place_path"),
             Column(_("回收情况"), lambda row: OUTCOMES[row.outcome], sort="outcome"),
             Column(_("上门次数"), "visits", sort="visits", numeric=True),
             *(_build_visit_column(request.path, outcome) for outcome in NO_ANSWER if is_open),
         ],
         key="uuid",
-        bulk={"print": BulkAction(_("打印问卷"), build_printing, icon="printer")} if is_open else {},
+        bulk={"print": BulkAction(_("打印问卷"), build_print_action, icon="printer")} if is_open else {},
         links=[Link(_("打印样本外问卷"), f"{printing}?what=counter")] if is_open else [],
         primary=Link(_("打印问卷"), printing) if is_open and one.frame_counts else "",
         export=Export(sampling_frame.build_household_disclosure, table=build_sample_export_rows),

@@ -86,7 +86,7 @@ def _build_sampling_actions(request: Request, one: Survey) -> dict[str, Action]:
     number, by, now = one.thread.number, request.viewer, timezone.now()
     undrawn = not one.frame_counts and one.state in {Survey.State.DRAFT, Survey.State.OPEN}
 
-    def draw(how: Callable[..., int], _form: object) -> str:
+    def run_sampling(how: Callable[..., int], _form: object) -> str:
         drawn = how(number=number, by=by, now=now)
         messages.success(request, ngettext("已抽取 %(n)s 户。", "已抽取 %(n)s 户。", drawn) % {"n": drawn})
         return reverse("surveys:doors", args=[number])
@@ -102,14 +102,14 @@ def _build_sampling_actions(request: Request, one: Survey) -> dict[str, Action]:
         ),
         "draw": Action(
             _("按公布的办法抽样"),
-            partial(draw, sampling.draw_survey_sample),
+            partial(run_sampling, sampling.draw_survey_sample),
             offered=undrawn and one.seed_on is not None and one.seed_on < to_local_date(now),
             note=_("名单抽出后不能更换。"),
             success="",
         ),
         "all": Action(
             _("调查全部住户"),
-            partial(draw, sampling.invite_all_households),
+            partial(run_sampling, sampling.invite_all_households),
             offered=undrawn and not one.seed,
             note=_("不抽样，今天就能开始；名单确定后不能更换。"),
             success="",

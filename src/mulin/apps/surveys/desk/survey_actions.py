@@ -27,11 +27,11 @@ def _build_question_actions(request: Request, one: Survey) -> dict[str, Action]:
     key = request.POST.get("question") or request.GET.get("question", "")
     asked = next((question for question in survey_queries.list_survey_questions(one) if question.key == key), None)
 
-    def add(form: QuestionForm) -> str:
-        lifecycle.add_survey_question(number=number, asked=form.question(), by=by)
+    def add_question(form: QuestionForm) -> str:
+        lifecycle.add_survey_question(number=number, asked=form.build_question(), by=by)
         return f"{build_survey_link(one).href}?do=add"
 
-    def correct(form: TypoCorrectionForm) -> None:
+    def correct_typos(form: TypoCorrectionForm) -> None:
         editing.correct_question_typos(
             number=number, question=key, texts=form.get_corrected_texts(), by=by, now=timezone.now()
         )
@@ -44,7 +44,7 @@ def _build_question_actions(request: Request, one: Survey) -> dict[str, Action]:
     return {
         "add": Action(
             _("添加题目"),
-            add,
+            add_question,
             partial(QuestionForm, before=survey_queries.list_localized_questions(one)),
             offered=editable,
             success=_("已添加，可以继续添加下一题。"),
@@ -68,7 +68,7 @@ def _build_question_actions(request: Request, one: Survey) -> dict[str, Action]:
         ),
         "wording": Action(
             _("更正错别字"),
-            correct,
+            correct_typos,
             build_wording_form,
             offered=one.state == Survey.State.OPEN and not one.yearly,
             note=_("调查已开始，只能更正错别字。更正前后的文字都记入公开台账。"),
@@ -81,14 +81,14 @@ def _build_plan_actions(request: Request, one: Survey) -> dict[str, Action]:
     number, by = one.thread.number, request.viewer
     planned = {name: getattr(one, name) for name in editing.PLAN_FIELDS} | {"place": one.place_path}
 
-    def replan(form: forms.Form) -> None:
+    def save_plan(form: forms.Form) -> None:
         plan = SurveyPlan(**{name: value for name, value in form.cleaned_data.items() if name != "key"})
         editing.update_survey_plan(number=number, plan=plan, by=by, now=timezone.now())
 
     return {
         "edit": Action(
             _("编辑问卷"),
-            replan,
+            save_plan,
             partial(SurveyPlanForm, places=Place.objects.filter(pk=one.place_id), initial=planned),
             offered=one.state == Survey.State.DRAFT,
             button=_("保存"),
@@ -111,7 +111,7 @@ def build_survey_actions(request: Request, one: Survey) -> dict[str, Action]:
     too_few = one.state != Survey.State.DRAFT and survey_queries.count_survey_responses(one).too_few
     closed, can_reopen = one.state == Survey.State.CLOSED, bool(survey_queries.find_reopen_deadline(one, now))
 
-    def make_final(_form: object) -> str:
+    def finalize_closing(_form: object) -> str:
         lifecycle.finalize_survey_closing(number=number, by=by, now=now)
         return reverse("surveys:preview", args=[number])
 
@@ -146,7 +146,7 @@ def build_survey_actions(request: Request, one: Survey) -> dict[str, Action]:
         ),
         "final": Action(
             _("立即查看结果"),
-            make_final,
+            finalize_closing,
             offered=can_reopen and not too_few,
             note=_("各户的码立即作废，答卷与住户不再对应，也不能再撤回。"),
             success=_("各户的码已作废。"),

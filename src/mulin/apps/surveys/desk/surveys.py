@@ -61,7 +61,7 @@ ACTIONS_WITHOUT_FIELDS = ("open", "close", "back", "final", "publish", "remove",
 
 
 def _build_survey_list_actions(viewer: Viewer) -> dict[str, Action]:
-    def begin(form: SurveyPlanForm) -> str:
+    def create_draft_survey(form: SurveyPlanForm) -> str:
         data = dict(form.cleaned_data)
         key = data.pop("key")
         return build_survey_link(
@@ -80,7 +80,7 @@ def _build_survey_list_actions(viewer: Viewer) -> dict[str, Action]:
     if viewer.can_somewhere(RUN_SURVEY_PERMISSION):
         actions["new"] = Action(
             _("新增问卷"),
-            begin,
+            create_draft_survey,
             partial(
                 SurveyPlanForm,
                 places=list_permitted_places(viewer, RUN_SURVEY_PERMISSION),

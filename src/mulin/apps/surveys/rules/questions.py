@@ -85,7 +85,7 @@ class Question:
         """Return the highest option or scale step that can be answered."""
         return SCALE_TOP if self.kind == SCALE else len(self.options)
 
-    def plain(self) -> dict[str, Any]:
+    def to_stored_dict(self) -> dict[str, Any]:
         """Return the question as the dictionary that is stored."""
         unused = () if self.kind == BUDGET else ("costs", "money", "rule")
         facts = {name: value for name, value in asdict(self).items() if name not in unused}

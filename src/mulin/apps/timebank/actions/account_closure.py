@@ -58,16 +58,16 @@ def close_card(
             raise Refusal(_("这张卡还欠着 %(short)s。先申请免掉，请同事同意了再注销。") % {"short": short})
         commands, at, who = list[Command](), ledger_store.to_ledger_timestamp(now), get_ledger_identity(by)
 
-        def say(kind: str, dst: int = 0, minutes: int = 0) -> None:
+        def add_ledger_command(kind: str, dst: int = 0, minutes: int = 0) -> None:
             wanted = relation if kind == "gift" else None
             commands.append(
                 Command(str(uuid.uuid4()), kind, row.account, dst, minutes, at=at, made_by=who, relation=wanted)
             )
 
         if card.status == "frozen":
-            say("thaw")
+            add_ledger_command("thaw")
         if card.owed:
-            say("repay", ledger_store.DEBT, card.owed)
+            add_ledger_command("repay", ledger_store.DEBT, card.owed)
         left, given = card.posted - card.owed, 0
         if heir is not None and left:
             require(relation, _("请选是持卡人的什么人。"))
@@ -75,9 +75,9 @@ def close_card(
             space = _compute_storage_room(other, now)
             given = left if space is None else min(left, space)
             if given:
-                say("gift", other.account, given)
+                add_ledger_command("gift", other.account, given)
         if left - given:
-            say("donate", ledger_store.POOL, left - given)
-        say("close")
+            add_ledger_command("donate", ledger_store.POOL, left - given)
+        add_ledger_command("close")
         post_or_refuse(commands, now=now)
     return given, left - given

@@ -74,7 +74,7 @@ def _build_card_listing(viewer: Viewer, view: str, found: list[Person]) -> Listi
         Holder.objects.select_related("person").order_by("place_path", "account"), viewer, "desk"
     )
 
-    def name(row: Holder) -> Cell:
+    def build_name_cell(row: Holder) -> Cell:
         tags = ((_("已迁出或去世"), "gold"),) if row.person.left_on else ()
         return Cell(row.person.name, reverse("timebank:account", args=[row.person.uuid]), tags=tags)
 
@@ -89,7 +89,7 @@ def _build_card_listing(viewer: Viewer, view: str, found: list[Person]) -> Listi
             build_community_filter(viewer, KEEPER_PERMISSION),
         ],
         columns=[
-            Column(_("持卡人"), name, sort="person__name"),
+            Column(_("持卡人"), build_name_cell, sort="person__name"),
             Column(_("卡号"), lambda row: str(row.number), sort="account"),
             Column(_("社区"), lambda row: get_community_title(row.place_path), sort="place_path"),
             Column(_("状态"), lambda row: build_state_cell(CARD_STATES, row.status)),
@@ -163,7 +163,7 @@ def _build_card_actions(request: Request, holder: Holder, state: Account) -> dic
     how: dict[str, Any] = {"by": request.viewer, "now": timezone.now()}
     here, group = holder.person.left_on is None, _("卡片管理")
 
-    def certify(_form: object) -> None:
+    def issue_certificate(_form: object) -> None:
         number = certificates.issue_hours_certificate(
             person=holder.person, year=to_local_date(how["now"]).year, **how
         ).number
@@ -178,7 +178,7 @@ def _build_card_actions(request: Request, holder: Holder, state: Account) -> dic
     return {
         "certify": Action(
             _("开具时长证明"),
-            certify,
+            issue_certificate,
             success="",
             icon="file-text",
             group=_("打印与证明"),

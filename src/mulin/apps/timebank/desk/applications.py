@@ -113,11 +113,11 @@ def show_card_application(request: Request, uuid: UUID) -> HttpResponse:
     row = gate.get_visible_or_404(Application.objects.select_related("person", "to"), viewer, "desk", uuid=uuid)
     had_part, redeems = applications.is_involved_in_application(row, viewer), row.kind == Application.Kind.REDEEM
 
-    def agree(_form: object) -> str:
+    def approve_application(_form: object) -> str:
         applications.approve_card_application(row=row, by=viewer, now=now)
         return f"{reverse('timebank:desk')}?state=asked" if redeems else listed
 
-    def decline(form: DeclineApplicationForm) -> str:
+    def decline_application(form: DeclineApplicationForm) -> str:
         applications.decline_card_application(row=row, why=form.cleaned_data["why"], by=viewer, now=now)
         return listed
 
@@ -144,10 +144,10 @@ def show_card_application(request: Request, uuid: UUID) -> HttpResponse:
     offered = row.state == State.ASKED and not had_part
     note = _("通过以后转为待安排的服务，完成后才扣时长。") if redeems else _("通过以后立即记账，持卡人会收到通知。")
     actions = {
-        "agree": Action(_("审核通过"), agree, offered=offered, note=note, icon="check"),
+        "agree": Action(_("审核通过"), approve_application, offered=offered, note=note, icon="check"),
         "decline": Action(
             _("审核不通过"),
-            decline,
+            decline_application,
             with_staff_labels(DeclineApplicationForm),
             offered=offered,
             note=_("持卡人会收到通知，并看到原因。"),

@@ -65,7 +65,7 @@ def _build_time_cell(row: Help) -> Cell:
 
 
 def _build_bulk_approval_action(request: Request, ticked: list[Help]) -> Action:
-    def approve(_form: object) -> None:
+    def approve_selected_help(_form: object) -> None:
         pile = [row.uuid for row in ticked]
         for row, why in claims.approve_help_batch(uuids=pile, by=request.viewer, now=timezone.now()):
             messages.warning(request, _("%(name)s：%(why)s") % {"name": format_help_parties(row), "why": why})
@@ -81,7 +81,7 @@ def _build_bulk_approval_action(request: Request, ticked: list[Help]) -> Action:
             )
 
     note = _("时长记入志愿者的储蓄卡。您参与过的记录不会通过，异常的转为待复核。")
-    return Action(_("批量审核通过"), approve, note=note, success="")
+    return Action(_("批量审核通过"), approve_selected_help, note=note, success="")
 
 
 @declare_page_access(verb=KEEPER_PERMISSION, post=True)
@@ -163,7 +163,7 @@ def arrange_help(request: Request) -> HttpResponse:
             form.fields[side].disabled, form.fields[side].help_text = True, _("这里不能换人")
         return form
 
-    def arrange(form: PlanHelpForm) -> str:
+    def save_help_plan(form: PlanHelpForm) -> str:
         data = form.cleaned_data
         helper = row.helper if row and row.helper else resolve_person_field(form, "helper", viewer)
         served = (
@@ -193,7 +193,7 @@ def arrange_help(request: Request) -> HttpResponse:
 
     action = Action(
         _("安排服务"),
-        arrange,
+        save_help_plan,
         with_staff_labels(build_form),
         note=_("双方会收到通知。只有事先安排的服务才能记入时长。"),
         success=_("已安排。可以打印服务单带去，结束后请服务对象签名。"),

@@ -131,7 +131,7 @@ def _build_step_actions(request: Request, row: Help, now: datetime) -> dict[str,
             request, _("已保存。") if row.state == State.PLANNED else _("这张服务单已登记过，没有重复记录。")
         )
 
-    def approve(*, new: bool) -> None:
+    def approve_and_flash_result(*, new: bool) -> None:
         if row.state in {State.CREDITED, State.HELD}:
             messages.success(request, _("已审核过，没有重复入账。"))
         elif claims.approve_help(new=new, **how).state == State.HELD:
@@ -158,7 +158,7 @@ def _build_step_actions(request: Request, row: Help, now: datetime) -> dict[str,
         ),
         "approve": Action(
             _("审核通过"),
-            lambda _form: approve(new=False),
+            lambda _form: approve_and_flash_result(new=False),
             offered=mine == State.CONFIRMED,
             note=credited,
             success="",
@@ -166,7 +166,7 @@ def _build_step_actions(request: Request, row: Help, now: datetime) -> dict[str,
         ),
         "new": Action(
             _("审核通过，不扣服务对象时长"),
-            lambda _form: approve(new=True),
+            lambda _form: approve_and_flash_result(new=True),
             offered=mine == State.CONFIRMED and row.from_card and row.served is not None,
             note=credited,
             success="",

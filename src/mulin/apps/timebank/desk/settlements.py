@@ -170,7 +170,7 @@ def _serve_settlement(request: Request, uuid: UUID) -> HttpResponse:
     )
     drew, actions = is_participant(viewer, {row.drawn_by}), {}
 
-    def discard(_form: object) -> str:
+    def discard_and_redirect(_form: object) -> str:
         settlements.discard_settlement(**how)
         return listed
 
@@ -202,7 +202,11 @@ def _serve_settlement(request: Request, uuid: UUID) -> HttpResponse:
             and not is_participant(viewer, {row.drawn_by, *(line.signed_by for line in lines)}),
         )
         actions["discard"] = Action(
-            _("作废"), discard, offered=waits, icon="trash-2", note=_("结算单和已有的签字一并删除，可以重新生成。")
+            _("作废"),
+            discard_and_redirect,
+            offered=waits,
+            icon="trash-2",
+            note=_("结算单和已有的签字一并删除，可以重新生成。"),
         )
     record = Record(
         title=_("%(day)s的结算单") % {"day": format_short_date(to_local_date(row.drawn_at))},

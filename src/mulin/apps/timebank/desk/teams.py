@@ -84,12 +84,12 @@ def list_team_members(request: Request, uuid: UUID) -> HttpResponse:
         icon="plus",
     )
 
-    def build_leaving(ticked: list[Membership]) -> Action:
-        def leave(_form: object) -> None:
+    def build_removal_action(ticked: list[Membership]) -> Action:
+        def remove_selected_members(_form: object) -> None:
             for member in ticked:
                 groups.end_group_membership(group=row, person=member.person, by=viewer, now=now)
 
-        return Action(_("登记退队"), leave, note=_("个人储蓄卡里的时长不受影响。"))
+        return Action(_("登记退队"), remove_selected_members, note=_("个人储蓄卡里的时长不受影响。"))
 
     listing = Listing(
         title=row.title,
@@ -110,7 +110,7 @@ def list_team_members(request: Request, uuid: UUID) -> HttpResponse:
         ],
         key="person__uuid" if may_edit else "",
         tick_name="leave",
-        bulk={"leave": BulkAction(_("登记退队"), build_leaving, icon="log-out")} if may_edit else {},
+        bulk={"leave": BulkAction(_("登记退队"), build_removal_action, icon="log-out")} if may_edit else {},
         actions={"join": join} if may_edit else {},
         primary="join",
         default_post="leave" if "leave" in request.POST else "join",

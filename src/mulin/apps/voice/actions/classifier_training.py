@@ -62,7 +62,7 @@ def train_category_classifier(work: JobRun) -> None:
     if not erased and newest is not None and newest.last_decision == last:
         return
     taxonomy = categories.build_category_keywords(categories.list_categories_on(to_local_date(now)))
-    with work.held():
+    with work.keep_lease_alive():
         lesson = list(iter_training_examples(set(taxonomy)))
         model = train(lesson, taxonomy) if len(lesson) >= MIN_TRAINING_EXAMPLES else None
     with work.step():

@@ -62,7 +62,7 @@ def _convert_recording(work: JobRun) -> None:
     row = Attachment.objects.select_related("thread").filter(uuid=work.facts["recording"]).first()
     if row is None or work.cursor.get("converted"):
         return
-    with work.held():
+    with work.keep_lease_alive():
         original = storage.read_file(row.path)
         converted = None if original is None else audio.convert_to_aac(original)
     if converted is None:

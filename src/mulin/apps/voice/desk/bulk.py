@@ -40,7 +40,7 @@ def build_bulk_action(
 ) -> Action:
     """Build an action that applies one step to all the given rows in one transaction, or to none."""
 
-    def run(sent: forms.Form) -> None:
+    def run_on_ticked_rows(sent: forms.Form) -> None:
         data, now, numbers = sent.cleaned_data, timezone.now(), [row.thread.number for row in rows]
         run_bulk_action(
             numbers=numbers, step=lambda one: step(one, data, now), by=request.viewer, now=now, key=data["key"]
@@ -48,7 +48,7 @@ def build_bulk_action(
 
     success = _("%(what)s：已处理 %(n)s 项。") % {"what": label, "n": len(rows)}
     note += _("一次办不了更多，其余的还在名单上。") if len(rows) == MAX_BATCH_SIZE else ""
-    return Action(label, run, form, note=note, success=success, intro="voice/ticked_numbers.html")
+    return Action(label, run_on_ticked_rows, form, note=note, success=success, intro="voice/ticked_numbers.html")
 
 
 def render_ticked_rows_pdf(

@@ -55,13 +55,13 @@ def _build_attempts_cell(voice: Any) -> Cell:
 
 
 def _build_columns(viewer: Viewer, now: datetime) -> list[Column]:
-    def build_call(voice: Any) -> Cell:
+    def build_call_cell(voice: Any) -> Cell:
         if not voice.telephone:
             return Cell(note=_("没有留电话"))
         # A POST button and no number in the list: each look at a phone number is logged.
         return Cell(_("拨打"), post=reverse("voice:phone", args=[voice.thread.number]))
 
-    def build_follow_up(voice: Any) -> Cell:
+    def build_follow_up_cell(voice: Any) -> Cell:
         # Neither the voice's recorder nor the responsible unit may record its evaluation.
         if voice.recorded_by == viewer.ref or str(voice.holder_uuid) in viewer.groups:
             return Cell(note=_("您经手过，请同事回访"))
@@ -72,8 +72,8 @@ def _build_columns(viewer: Viewer, now: datetime) -> list[Column]:
         Column(pgettext("kind", "事项"), lambda voice: Cell(voice.about, note=voice.thread.number), sort="about"),
         Column(_("回访期限"), lambda voice: build_deadline_cell(voice.last_day, now), sort="last_day"),
         Column(_("拨打情况"), _build_attempts_cell, sort="tries"),
-        Column(_("电话"), build_call),
-        Column(_("回访"), build_follow_up),
+        Column(_("电话"), build_call_cell),
+        Column(_("回访"), build_follow_up_cell),
     ]
 
 

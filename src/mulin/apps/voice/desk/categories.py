@@ -136,13 +136,13 @@ def edit_category(request: Request, code: str = "") -> HttpResponse:
     fields = ("name", "name_en", "words", "order", "ends_on")
     initial = {name: getattr(row, name) for name in fields} if row else {"order": 50}
 
-    def save(form: CategoryForm) -> None:
+    def save_category(form: CategoryForm) -> None:
         made = set_category(**{"code": code, **form.cleaned_data}, by=request.viewer, now=now)
         messages.success(request, _("已保存：%(name)s。今夜起按新的关键词提示。") % {"name": made.name})
 
     action = Action(
         _("编辑类别：%(name)s") % {"name": categories.get_category_name(code)} if row else _("新增类别"),
-        save,
+        save_category,
         partial(kind, initial=initial),
         note=_("从今天起生效，以前受理的事项类别不变。"),
         success="",

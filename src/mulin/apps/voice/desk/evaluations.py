@@ -189,14 +189,14 @@ def _get_return_url(request: Request, number: str) -> str:
 
 
 def _build_call_action(request: Request, call: CallRequest) -> Action:
-    def note(form: WordsForm) -> None:
+    def save_call_outcome(form: WordsForm) -> None:
         matter_actions.record_call_outcome(
             request=call, outcome=form.cleaned_data["text"], by=request.viewer, now=timezone.now()
         )
 
     action = Action(
         _("登记联系结果"),
-        note,
+        save_call_outcome,
         build_words_form(_("联系的结果（不公开）"), _("办这件事的单位看得到。")),
         success=_("已保存，单位能看到结果。"),
         button=_("保存"),

@@ -113,7 +113,7 @@ def save_intake_form(
     if tried.refusal:
         return None
 
-    def record() -> Receipt:
+    def record_typed_voice() -> Receipt:
         return intake.record_voice(
             by=viewer,
             now=now,
@@ -131,7 +131,9 @@ def save_intake_form(
 
     with refusal_as_form_error(form, "words"):
         slip = (
-            replace_mistyped_voice(number=wrong.thread.number, record=record, by=viewer, now=now) if wrong else record()
+            replace_mistyped_voice(number=wrong.thread.number, record=record_typed_voice, by=viewer, now=now)
+            if wrong
+            else record_typed_voice()
         )
         return slip.voice
     return None
@@ -238,7 +240,7 @@ def _serve_reprint(request: Request, stack: uuid.UUID) -> HttpResponse:
     if not numbers:
         raise Http404
 
-    def run(form: ReprintForm) -> HttpResponse:
+    def reprint_receipts(form: ReprintForm) -> HttpResponse:
         wanted, key = sort_for_delivery(numbers, named_only=form.cleaned_data["named_only"]), form.cleaned_data["key"]
         if not wanted:
             raise Refusal(_("这几张都是匿名的，没有要印的。"))
@@ -250,7 +252,7 @@ def _serve_reprint(request: Request, stack: uuid.UUID) -> HttpResponse:
         return render_receipts_pdf(request, made, "a5")
 
     note = _("已经发到居民手里的回执也都不能用了，要一张一张换。不能撤回。")
-    action = Action(_("整叠重印（先前印的作废）"), run, ReprintForm, note=note, success="")
+    action = Action(_("整叠重印（先前印的作废）"), reprint_receipts, ReprintForm, note=note, success="")
     return serve_action(request, ActionSubject(title=_("批量录入纸条"), url=request.path), action, "reprint")
 
 

@@ -54,7 +54,7 @@ class MatterActions:
         self.for_unit = not self.holds and self.viewer.can("matter.open", matter.place_path)
         self.unit_group = _("代单位录入") if self.for_unit else _("办理")
 
-    def build(self) -> Actions:
+    def build_permitted_actions(self) -> Actions:
         """Return the actions that the viewer is permitted, in menu order."""
         groups = (
             (reminders.STEER, self._build_supervision_actions),
@@ -71,12 +71,12 @@ class MatterActions:
                 actions |= build_group()
         if "accept" in actions or gate.has_permission(self.viewer, "take", self.matter):
             actions["take"] = self._build_handover_answer_action()
-        return {name: self._add_shared_behaviour(name, action) for name, action in actions.items()}
+        return {name: self._add_message_and_redirect(name, action) for name, action in actions.items()}
 
-    def _add_shared_behaviour(self, name: str, action: Action) -> Action:
+    def _add_message_and_redirect(self, name: str, action: Action) -> Action:
         """Add the success message, the relayed-answer fields, and a redirect for a unit that lost the matter."""
 
-        def run(form: Any) -> str:
+        def run_and_redirect(form: Any) -> str:
             action.run(form)
             standing = find_matter_by_number(self.call["number"])
             return "" if standing and gate.has_permission(self.viewer, "work", standing) else reverse("voice:unit")
@@ -90,7 +90,7 @@ class MatterActions:
             action,
             note=note,
             frequent=name in FREQUENT,
-            run=run,
+            run=run_and_redirect,
             form=lambda *data: relayed_answers.add_relay_fields(action.form(*data), name, self.matter, self.viewer),
             success=action.success and _("已保存：%(what)s") % {"what": action.label},
         )
@@ -105,12 +105,12 @@ class MatterActions:
     ) -> Callable[[Any], object]:
         """Return a callback that calls an action with the named fields; `relayed` adds who in the unit answered."""
 
-        def run(form: Any) -> object:
+        def call_with_fields(form: Any) -> object:
             data = form.cleaned_data
             told = {"told": read_relayed_answer(data)} if relayed else {}
             return action(**self.call, **{name: data[name] for name in names}, **told)
 
-        return run
+        return call_with_fields
 
     def _build_supervision_actions(self) -> Actions:
         live, watched = self.matter.phase in LIVE, bool(getattr(self.matter, "watched", False))
@@ -152,7 +152,7 @@ class MatterActions:
         matter, follow = self.matter, partial(Action, group=_("跟进"))
         steers = matter.phase == Phase.RETURNED and gate.has_permission(self.viewer, reminders.STEER, matter)
 
-        def review(form: Any) -> None:
+        def review_extension(form: Any) -> None:
             matters.decide_extension_request(
                 **self.call, **{**form.cleaned_data, "agreed": form.cleaned_data["agreed"] == "yes"}
             )
@@ -168,7 +168,7 @@ class MatterActions:
             ),
             "agree": follow(
                 _("审核延期"),
-                review,
+                review_extension,
                 partial(matter_forms.build_review_form, matter),
                 offered=matter.proposal is not None and not self.holds,
                 note=_("审核意见公开，反映人会收到通知。已经发生的逾期仍然留在办理记录里。"),
@@ -204,7 +204,7 @@ class MatterActions:
     def _build_acceptance_actions(self) -> Actions:
         matter, answer = self.matter, partial(Action, group=self.unit_group)
 
-        def promise(form: Any) -> None:
+        def save_commitment(form: Any) -> None:
             data = form.cleaned_data
             unit_actions.make_commitment(
                 **self.call, what=data["text"], due=data["due"], key=data["key"], told=read_relayed_answer(data)
@@ -221,7 +221,7 @@ class MatterActions:
             "back": Action(_("撤回签收"), self._undo_acceptance, offered=False, success=""),
             "promise": answer(
                 _("追加承诺") if matter.phase == Phase.PROMISED else _("承诺时限"),
-                promise,
+                save_commitment,
                 partial(matter_forms.build_promise_form, matter),
                 offered=matter.phase in ANSWERING,
                 note=_("承诺的内容和日期公开，反映人会收到通知。"),
@@ -241,14 +241,14 @@ class MatterActions:
     def _build_delivery_actions(self) -> Actions:
         matter, answer = self.matter, partial(Action, group=self.unit_group)
 
-        def read_proof(form: Any) -> dict[str, Any]:
+        def read_text_and_photos(form: Any) -> dict[str, Any]:
             data = form.cleaned_data
             return {"text": data["text"], "photos": read_uploaded_photos(data), "key": data["key"], **self.call}
 
         return {
             "report": answer(
                 _("反馈进展"),
-                lambda form: unit_actions.report_matter_progress(**read_proof(form)),
+                lambda form: unit_actions.report_matter_progress(**read_text_and_photos(form)),
                 matter_handling.ProgressForm,
                 offered=matter.phase in {*ANSWERING, Phase.MEETING},
                 note=_("文字和照片公开，照片里的地点和相机信息会去掉。"),
@@ -259,7 +259,7 @@ class MatterActions:
                 lambda form: unit_actions.deliver_commitment(
                     commitment=uuid.UUID(form.cleaned_data["commitment"]),
                     without_photo=form.cleaned_data["without_photo"],
-                    **read_proof(form),
+                    **read_text_and_photos(form),
                 ),
                 partial(matter_forms.build_deliver_form, matter),
                 offered=matter.phase == Phase.PROMISED,
@@ -317,14 +317,14 @@ class MatterActions:
         }
 
     def _build_handover_answer_action(self) -> Action:
-        def take(form: Any) -> None:
+        def save_handover_answer(form: Any) -> None:
             data = form.cleaned_data
             unit_actions.answer_handover(**self.call, agreed=data["agreed"] == "yes", text=data["text"])
 
         own_offer = self.holds and self.matter.handover not in self.viewer.groups
         return Action(
             _("答复转派"),
-            take,
+            save_handover_answer,
             matter_handling.AnswerHandoverForm,
             offered=gate.has_permission(self.viewer, "take", self.matter) and not own_offer,
             note=_("签收后由这家单位负责，反映人会收到通知，办理时限不变。十分钟内可以撤回。"),
@@ -336,12 +336,12 @@ class MatterActions:
         matter, tidy = self.matter, partial(Action, group=_("整理"))
         merged, by, now = matter.phase == Phase.MERGED, self.viewer, self.call["now"]
 
-        def merge(form: Any) -> None:
+        def merge_into_other(form: Any) -> None:
             matter_merging.merge_matters(
                 **self.call, into=parse_register_number(form.cleaned_data["number"]), reason=form.cleaned_data["reason"]
             )
 
-        def unlink(form: Any) -> None:
+        def unlink_voice(form: Any) -> None:
             voice, reason = parse_register_number(form.cleaned_data["number"]), form.cleaned_data["reason"]
             linking.unlink_voice_from_matter(voice=voice, matter=matter.thread.number, reason=reason, by=by, now=now)
 
@@ -364,7 +364,7 @@ class MatterActions:
             ),
             "merge": tidy(
                 _("合并"),
-                merge,
+                merge_into_other,
                 partial(matter_forms.build_merge_form, matter),
                 offered=matter.phase in LIVE,
                 note=_("这一件并入另一件一起办，以后还能取消合并。"),
@@ -387,7 +387,7 @@ class MatterActions:
             ),
             "unlink": tidy(
                 _("移出一条诉求"),
-                unlink,
+                unlink_voice,
                 partial(matter_forms.build_unlink_form, matter),
                 offered=matter.voice_count > 1,
                 note=_("移出的诉求回到诉求受理。"),

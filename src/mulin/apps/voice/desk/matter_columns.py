@@ -67,13 +67,13 @@ def _build_matter_deadline_cell(matter: Matter, now: datetime) -> Cell:
 def build_matter_columns(now: datetime, page: str = "voice:matter_desk", *, communities: bool = False) -> list[Column]:
     """Return the columns for rows of `annotate_matter_list`; each row links to `page`."""
 
-    def build_title(matter: Matter) -> Cell:
+    def build_title_cell(matter: Matter) -> Cell:
         number = matter.thread.number
         note = f"{number} · {categories.get_category_name(matter.category)}"
         return Cell(matter.title, href=reverse(page, args=[number]), note=note, tags=tuple(list_matter_tags(matter)))
 
     return [
-        Column(pgettext("kind", "事项"), build_title, sort="title"),
+        Column(pgettext("kind", "事项"), build_title_cell, sort="title"),
         Column(_("状态"), _build_status_cell, sort="step"),
         Column(_("承办单位"), "holder__title", sort="holder__name"),
         Column(_("社区"), lambda matter: get_community_title(matter.place_path), sort="place_path", shown=communities),

@@ -59,7 +59,7 @@ def _build_list_tabs(rows: QuerySet[Matter], viewer: Viewer, now: datetime) -> l
 def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
     by = request.viewer
 
-    def assign(rows: Sequence[Matter]) -> Action:
+    def build_assign_action(rows: Sequence[Matter]) -> Action:
         return build_bulk_action(
             request,
             rows,
@@ -71,7 +71,7 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             note=_("每一件都派给这家单位，办理时限不变。"),
         )
 
-    def urge(rows: Sequence[Matter]) -> Action:
+    def build_reminder_action(rows: Sequence[Matter]) -> Action:
         return build_bulk_action(
             request,
             rows,
@@ -83,15 +83,17 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             note=_("催办内容公开，会列入各承办单位的待办，直到单位回复。"),
         )
 
-    def merge_one(number: str, data: dict[str, Any], now: datetime) -> None:
+    def merge_one_matter(number: str, data: dict[str, Any], now: datetime) -> None:
         if number != data["into"]:
             matter_merging.merge_matters(number=number, into=data["into"], reason=data["reason"], by=by, now=now)
 
-    def merge(rows: Sequence[Matter]) -> Action:
+    def build_merge_action(rows: Sequence[Matter]) -> Action:
         note = _("其余事项都并入保留的那一件，以后还能取消合并。")
-        return build_bulk_action(request, rows, _("合并"), partial(BulkMergeForm, rows=rows), merge_one, note=note)
+        return build_bulk_action(
+            request, rows, _("合并"), partial(BulkMergeForm, rows=rows), merge_one_matter, note=note
+        )
 
-    def reply(rows: Sequence[Matter]) -> Action:
+    def build_reply_action(rows: Sequence[Matter]) -> Action:
         action = build_bulk_action(
             request,
             rows,
@@ -103,10 +105,10 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
         return with_saved_replies(request, action)
 
     offered = {
-        "ask": ("matter.open", BulkAction(_("派单"), assign, icon="send")),
-        "urge": (reminders.STEER, BulkAction(_("催办"), urge, icon="megaphone")),
-        "join": ("matter.open", BulkAction(_("合并"), merge, icon="merge")),
-        "answer": ("matter.open", BulkAction(_("批量答复"), reply, icon="pencil-line")),
+        "ask": ("matter.open", BulkAction(_("派单"), build_assign_action, icon="send")),
+        "urge": (reminders.STEER, BulkAction(_("催办"), build_reminder_action, icon="megaphone")),
+        "join": ("matter.open", BulkAction(_("合并"), build_merge_action, icon="merge")),
+        "answer": ("matter.open", BulkAction(_("批量答复"), build_reply_action, icon="pencil-line")),
         "print": ("voice.read", BulkAction(_("打印清单"), icon="printer")),
     }
     return {name: bulk for name, (verb, bulk) in offered.items() if by.can_somewhere(verb)}

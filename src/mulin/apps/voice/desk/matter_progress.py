@@ -50,7 +50,7 @@ def build_progress_steps(matter: Matter, lines: Sequence[HistoryLine], now: date
     since = max((line.seq for line in lines if line.verb == "reopened"), default=0)
     last = {line.verb: to_local_date(line.at) for line in lines if line.seq >= since}
 
-    def find_day(*verbs: str) -> str:
+    def format_entry_day(*verbs: str) -> str:
         return next((format_short_date(last[verb]) for verb in verbs if verb in last), "")
 
     current, began = _CURRENT_STEP[matter.phase], last.get("reopened", to_local_date(matter.opened_at))
@@ -61,20 +61,20 @@ def build_progress_steps(matter: Matter, lines: Sequence[HistoryLine], now: date
         (_("重办") if since else pgettext("history", "受理"), format_short_date(began)),
         (
             _("待上会") if matter.phase == Phase.MEETING else pgettext("history", "派单"),
-            find_day("asked") if current > 1 else "",
+            format_entry_day("asked") if current > 1 else "",
         ),
         (
             pgettext("history", "签收"),
-            find_day("handover_accepted", "accepted", "promised", "milestone") if current > 2 else "",
+            format_entry_day("handover_accepted", "accepted", "promised", "milestone") if current > 2 else "",
         ),
         (_("已列入计划") if matter.phase == Phase.PLANNED else _("办理中"), running),
         (
             _("无法办理") if explained else pgettext("history", "办结"),
-            find_day("explained", "delivered") if current > 4 else _("单位报告"),
+            format_entry_day("explained", "delivered") if current > 4 else _("单位报告"),
         ),
         (
             str(get_staff_status(matter.phase, matter.outcome).label) if unsolved else _("解决"),
-            find_day("settled") or _("居民确认"),
+            format_entry_day("settled") or _("居民确认"),
         ),
     ]
     states = ["done" if n < current else "now" if n == current else "todo" for n in range(len(steps))]

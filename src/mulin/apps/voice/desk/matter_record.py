@@ -134,7 +134,7 @@ def _serve_matter(request: Request, number: str, what: str, name: str) -> HttpRe
     viewer, now, matter = request.viewer, timezone.now(), find_matter_by_number(number)
     if matter is None or not gate.has_permission(viewer, "work", matter):
         raise Http404
-    actions = MatterActions(request, matter, now).build()
+    actions = MatterActions(request, matter, now).build_permitted_actions()
     if what and (what in actions or request.method == "POST"):
         set_requested_action(request, what)
     follow_ups = _list_follow_up_links(matter, viewer)

@@ -38,7 +38,7 @@ def act_for_speaker(request: Request, number: str) -> HttpResponse:
     voice = _get_voice_or_404(viewer, number)
     now = timezone.now()
 
-    def act(form: SpeakerActionForm) -> str:
+    def run_chosen_action(form: SpeakerActionForm) -> str:
         data = form.cleaned_data
         speaker_actions.run_speaker_action(
             number=number, what=data["what"], text=data["text"], for_unit=True, by=viewer, now=now, key=data["key"]
@@ -52,7 +52,7 @@ def act_for_speaker(request: Request, number: str) -> HttpResponse:
     record = build_voice_record(viewer, voice, now, own=shown, follows_up=follows_up, forms=Sheet.Form.choices[1:])
     action = Action(
         _("代反映人办理"),
-        act,
+        run_chosen_action,
         SpeakerActionForm,
         note=_("照本人说的办，两边的名字都会留着。回访请换一位同事登记。"),
         success="",

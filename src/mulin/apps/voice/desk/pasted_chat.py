@@ -160,7 +160,7 @@ def paste_chat(request: Request) -> HttpResponse:
     def build_form(*sent: Any, **more: Any) -> ChatForm:
         return ChatForm(*sent, viewer=by, now=now, **more)
 
-    def run(form: ChatForm) -> HttpResponse | None:
+    def preview_or_record(form: ChatForm) -> HttpResponse | None:
         data = form.cleaned_data
         if form.is_previewed:
             numbers = _("、").join(_record_reports(form, by, now))
@@ -171,7 +171,7 @@ def paste_chat(request: Request) -> HttpResponse:
 
     action = Action(
         TITLE,
-        run,
+        preview_or_record,
         build_form,
         note=_("只保存勾选的消息，来源记为“微信群”。在诉求的页面上按“发到群里”，可以把编号回给群里。"),
         success="",

@@ -65,7 +65,7 @@ def list_petitions(request: Request) -> HttpResponse:
     running = Q(due_on__isnull=False) & ~Q(voice__state=Voice.State.WITHDRAWN)
     flags = {"running": running, "late": running & Q(due_on__lt=timezone.localdate())}
 
-    def build_number(row: Petition) -> Cell:
+    def build_number_cell(row: Petition) -> Cell:
         return Cell(row.voice.thread.number, href=reverse("voice:petition_desk", args=[row.voice.thread.number]))
 
     listing = Listing(
@@ -73,7 +73,7 @@ def list_petitions(request: Request) -> HttpResponse:
         subtitle=_("新的信访先登记诉求，再在诉求页面上登记为信访事项"),
         rows=rows,
         columns=[
-            Column(gettext_lazy("编号"), build_number, sort="voice__thread__number"),
+            Column(gettext_lazy("编号"), build_number_cell, sort="voice__thread__number"),
             Column(gettext_lazy("状态"), _describe_petition_stage, sort="stage"),
             Column(
                 gettext_lazy("社区"), lambda row: get_community_title(row.voice.place_path), sort="voice__place_path"
@@ -110,14 +110,14 @@ def register_voice_as_petition(request: Request, number: str) -> HttpResponse:
     voice = get_staff_voice_or_404(viewer, number)
     gate.require_permission(viewer, "matter.open", voice)
 
-    def receive(form: RecusalForm) -> str:
+    def save_petition(form: RecusalForm) -> str:
         row = actions.receive_petition(number=number, by=viewer, now=now, **form.cleaned_data)
         handles = gate.has_permission(viewer, queries.HANDLE, row)
         return reverse("voice:petition_desk", args=[number]) if handles else reverse("voice:pile")
 
     action = Action(
         _("登记为信访事项"),
-        receive,
+        save_petition,
         partial(RecusalForm, staff=queries.list_staff_with_permission(voice, "voice.read", timezone.localdate())),
         note=_("信访事项不公开，不交给被反映的单位，期限不能暂停。"),
         success=_("登记为信访事项了，由街道办书面告知和答复。"),
@@ -132,13 +132,13 @@ def _build_petition_actions(
 ) -> dict[str, Action]:
     call: dict[str, Any] = {"number": row.voice.thread.number, "by": request.viewer, "now": timezone.now()}
 
-    def take_step(verb: str, form: forms.Form) -> None:
+    def run_petition_step(verb: str, form: forms.Form) -> None:
         if verb == rules.SERVED:
             actions.record_letter_served(**call, **form.cleaned_data)
         else:
             actions.issue_petition_letter(verb=verb, **call, **form.cleaned_data)
 
-    def stand_aside(form: RecusalForm) -> str:
+    def recuse_staff(form: RecusalForm) -> str:
         actions.recuse_petition_staff(**call, **form.cleaned_data)
         return reverse("voice:petitions")
 
@@ -146,7 +146,7 @@ def _build_petition_actions(
     steps = {
         verb: Action(
             getattr(form, "title"),  # noqa: B009 - the forms share no class that declares it
-            partial(take_step, verb),
+            partial(run_petition_step, verb),
             form,
             offered=verb in due and not row.withdrawn,
             note="" if verb == rules.SERVED else letter,
@@ -155,7 +155,7 @@ def _build_petition_actions(
         for verb, form in STEPS.items()
     }
     form = partial(RecusalForm, staff=staff)
-    return steps | {ASIDE: Action(RecusalForm.title, stand_aside, form, offered=not row.withdrawn, icon="eye-off")}
+    return steps | {ASIDE: Action(RecusalForm.title, recuse_staff, form, offered=not row.withdrawn, icon="eye-off")}
 
 
 def _build_petition_timeline(row: Petition, letters: Sequence[queries.PetitionLetter]) -> list[TimelineItem]:

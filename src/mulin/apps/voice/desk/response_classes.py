@@ -45,7 +45,7 @@ def edit_response_class(request: Request, code: str) -> HttpResponse:
         next((row for row in rows if row.starts_on <= today), rows[-1]),
     )
 
-    def save(form: ResponseClassForm) -> None:
+    def save_new_version(form: ResponseClassForm) -> None:
         data, by = form.cleaned_data, request.viewer
         version = ResponseClassValues(**{name: data[name] for name in names})
         set_response_class(
@@ -54,7 +54,7 @@ def edit_response_class(request: Request, code: str) -> HttpResponse:
 
     action = Action(
         _("调整时限"),
-        save,
+        save_new_version,
         partial(ResponseClassForm, initial={name: getattr(rows[0], name) for name in names} | {"starts_on": today}),
         note=_("以前受理的事项仍按原来的时限。"),
         button=_("保存"),

@@ -82,14 +82,14 @@ def with_saved_replies(request: Request, action: Action) -> Action:
         form: Any = action.form() if data is None else action.form(prepend_saved_reply(data), files)
         return add_saved_reply_fields(form, request)
 
-    def run(form: forms.Form) -> object:
+    def run_and_save_reply(form: forms.Form) -> object:
         result = action.run(form)
         if request.POST.get("keep") and request.viewer.grants:
             with refusal_as_message(request, messages.WARNING):
                 add_saved_phrase(text=form.cleaned_data["text"], by=request.viewer)
         return result
 
-    return replace(action, form=build_form, run=run)
+    return replace(action, form=build_form, run=run_and_save_reply)
 
 
 @declare_page_access(verb="voice.read", post=True)
@@ -97,12 +97,12 @@ def manage_saved_replies(request: Request) -> HttpResponse:
     """List the worker's saved replies, with actions to add and delete them."""
     by = request.viewer
 
-    def drop_all(rows: list[SavedReplyRow]) -> None:
+    def delete_ticked_replies(rows: list[SavedReplyRow]) -> None:
         for row in rows:
             delete_saved_phrase(text=row.text, by=by)
 
     if "drop" in request.POST:
-        drop_all([SavedReplyRow(request.POST["drop"])])
+        delete_ticked_replies([SavedReplyRow(request.POST["drop"])])
         messages.success(request, _("已删除。"))
         return redirect("voice:sentences")
     add = Action(
@@ -113,7 +113,9 @@ def manage_saved_replies(request: Request) -> HttpResponse:
         icon="plus",
     )
     drop = BulkAction(
-        _("删除"), lambda rows: Action(_("删除"), lambda _form: drop_all(rows), success=_("已删除。")), icon="trash-2"
+        _("删除"),
+        lambda rows: Action(_("删除"), lambda _form: delete_ticked_replies(rows), success=_("已删除。")),
+        icon="trash-2",
     )
     listing = Listing(
         title=_("常用语"),

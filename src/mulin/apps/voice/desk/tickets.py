@@ -58,7 +58,7 @@ def build_ticket_actions(viewer: Viewer, voice: Voice, now: datetime) -> dict[st
         return form
 
     @transaction.atomic
-    def reply(form: TicketReplyForm) -> None:
+    def save_reply(form: TicketReplyForm) -> None:
         data, known = form.cleaned_data, next(build_ticket_replies([voice]))
         text = "" if data["text"].strip() == known.draft else data["text"]
         if text.split() != (known.text.split() if known.edited else []):
@@ -68,7 +68,7 @@ def build_ticket_actions(viewer: Viewer, voice: Voice, now: datetime) -> dict[st
     return {
         "ticket_reply": Action(
             _("回复热线"),
-            reply,
+            save_reply,
             build_reply_form,
             offered=bool(voice.ticket) and voice.state != Voice.State.MISTAKE,
             note=_("这段话会填进热线的回复表，以后的进展自动接在后面。是否解决、是否满意只按来电人的回访填。"),
@@ -91,7 +91,7 @@ def build_ticket_actions(viewer: Viewer, voice: Voice, now: datetime) -> dict[st
 
 
 def _build_new_ticket_action(request: Request) -> Action:
-    def record(form: NewTicketForm) -> str:
+    def save_new_ticket(form: NewTicketForm) -> str:
         said = {name: form.cleaned_data[name] for name in ("words", "community", "where", "name", "phone", "heard_at")}
         voice = tickets.record_ticket(
             ticket=form.read_ticket(), key=form.cleaned_data["key"], by=request.viewer, now=timezone.now(), **said
@@ -100,7 +100,7 @@ def _build_new_ticket_action(request: Request) -> Action:
 
     return Action(
         _("登记工单"),
-        record,
+        save_new_ticket,
         partial(NewTicketForm, communities=list_recordable_communities(request.viewer)),
         note=_("登记以后列入诉求受理。原话和来电人不公开。"),
         icon="plus",
@@ -108,7 +108,7 @@ def _build_new_ticket_action(request: Request) -> Action:
 
 
 def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
-    def mark(rows: Sequence[Voice]) -> Action:
+    def build_mark_replied_action(rows: Sequence[Voice]) -> Action:
         return build_bulk_action(
             request,
             rows,
@@ -119,35 +119,35 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
         )
 
     return (
-        {"replied": BulkAction(_("记为已回复"), mark, icon="check")}
+        {"replied": BulkAction(_("记为已回复"), build_mark_replied_action, icon="check")}
         if request.viewer.can_somewhere("matter.open")
         else {}
     )
 
 
 def _build_columns(replies: dict[int, HotlineReply], now: datetime) -> list[Column]:
-    def build_words(voice: Voice) -> Cell:
+    def build_words_cell(voice: Voice) -> Cell:
         text = Truncator(voice.mask_confidential_caller(voice.words.text)).chars(60) or _("原话已删除")
         tags = ((_("保密"), "plum"),) if voice.confidential else ()
         return Cell(text, href=reverse("voice:voice_desk", args=[voice.thread.number]), tags=tags)
 
-    def build_state(voice: Voice) -> Cell:
+    def build_state_cell(voice: Voice) -> Cell:
         matter = replies[voice.pk].matter
         status = get_staff_status(matter.phase, matter.outcome) if matter else None
         return Cell(status.label, style=status.style) if status else Cell(voice.staff_state, style="tag")
 
-    def build_due(voice: Voice) -> Cell:
+    def build_due_cell(voice: Voice) -> Cell:
         if voice.replied_at:
             return Cell(_("已回复"), note=format_deadline(voice.ticket_due_at) if voice.ticket_due_at else "")
         return build_deadline_cell(voice.ticket_due_at, now)
 
     return [
-        Column(gettext_lazy("诉求内容"), build_words),
+        Column(gettext_lazy("诉求内容"), build_words_cell),
         Column(gettext_lazy("工单号"), "ticket", sort="ticket"),
         Column(gettext_lazy("社区"), lambda voice: get_community_title(voice.place_path), sort="place_path"),
-        Column(gettext_lazy("状态"), build_state),
+        Column(gettext_lazy("状态"), build_state_cell),
         Column(gettext_lazy("交办时间"), "handed_at", sort="handed_at"),
-        Column(gettext_lazy("热线时限"), build_due, sort="ticket_due_at"),
+        Column(gettext_lazy("热线时限"), build_due_cell, sort="ticket_due_at"),
         Column(
             gettext_lazy("回复内容"), lambda voice: voice.mask_confidential_caller(replies[voice.pk].text), shown=False
         ),
@@ -160,7 +160,7 @@ def list_hotline_tickets(request: Request) -> HttpResponse:
     viewer, now = request.viewer, timezone.now()
     replies: dict[int, HotlineReply] = {}
 
-    def look_up(shown: list[Voice]) -> list[Voice]:
+    def load_replies(shown: list[Voice]) -> list[Voice]:
         replies.update({one.voice.pk: one for one in build_ticket_replies(shown)})
         return shown
 
@@ -178,7 +178,7 @@ def list_hotline_tickets(request: Request) -> HttpResponse:
         subtitle=_("12345 等热线交办的诉求"),
         rows=rows,
         columns=_build_columns(replies, now),
-        prepare=look_up,
+        prepare=load_replies,
         views=[
             ListTab(_("全部")),
             *(ListTab(labels[name], f"?reply={name}", rows.filter(states[name]).count()) for name in ("owed", "late")),

@@ -120,7 +120,7 @@ def submit_unit_voice(request: Request) -> HttpResponse:
             reject_over_daily_limit(request, form, now=now)
         return form
 
-    def record(form: UnitVoiceForm) -> str:
+    def record_unit_voice(form: UnitVoiceForm) -> str:
         slip = intake.record_voice(
             by=viewer,
             now=now,
@@ -143,5 +143,7 @@ def submit_unit_voice(request: Request) -> HttpResponse:
         context=lambda: {"page": Paginator(voices.list_unit_voices(unit), ROWS).get_page(request.GET.get("page"))},
     )
     note = _("和居民的诉求一样：有编号，有时限，有答复。")
-    action = Action(_("本单位提诉求"), record, build_form, note=note, success="", button=_("提交"), draft="unit-say")
+    action = Action(
+        _("本单位提诉求"), record_unit_voice, build_form, note=note, success="", button=_("提交"), draft="unit-say"
+    )
     return serve_action(request, subject, action)

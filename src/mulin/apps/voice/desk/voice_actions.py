@@ -103,7 +103,7 @@ class VoiceActions:
     def _wrap_triage_step(self, step: Callable[[dict[str, Any]], tuple[str, str]]) -> Callable[[Any], str]:
         """Wrap a step that ends a voice's waiting and returns a success message and a redirect URL."""
 
-        def run(form: Any) -> str:
+        def run_and_redirect(form: Any) -> str:
             try:
                 said, url = step(form.cleaned_data)
             except Http404 as missing:
@@ -115,7 +115,7 @@ class VoiceActions:
             messages.success(self.request, said, extra_tags=f"draft-open-{self.number}")
             return self._find_next_url(url)
 
-        return run
+        return run_and_redirect
 
     def _build_open_form(self, *sent: Any) -> OpenMatterForm:
         voice, today, units = self.voice, to_local_date(self.now), list_units_for_place(self.voice.place_path)
@@ -221,7 +221,7 @@ class VoiceActions:
             "refer": with_saved_replies(self.request, refer),
         }
 
-    def build(self) -> dict[str, Action]:
+    def build_permitted_actions(self) -> dict[str, Action]:
         """Return the actions on the voice that the viewer is permitted."""
         actions = self._build_triage_actions() if self.may_open else {}
         if self.may_open:

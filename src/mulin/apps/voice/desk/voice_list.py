@@ -71,7 +71,7 @@ def _build_place_cell(voice: Voice) -> Cell:
 def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
     by = request.viewer
 
-    def link(rows: Sequence[Voice]) -> Action:
+    def build_link_action(rows: Sequence[Voice]) -> Action:
         return build_bulk_action(
             request,
             rows,
@@ -83,7 +83,7 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             note=_("这几条都归入那个事项，办理时限按最早的一条算。"),
         )
 
-    def answer(rows: Sequence[Voice]) -> Action:
+    def build_answer_action(rows: Sequence[Voice]) -> Action:
         action = build_bulk_action(
             request,
             rows,
@@ -96,8 +96,8 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
 
     offered = {
         "open": ("matter.open", BulkAction(_("合并受理"), icon="inbox")),
-        "join": ("matter.open", BulkAction(_("归入已有事项"), link, icon="merge")),
-        "answer": ("matter.open", BulkAction(_("批量答复"), answer, icon="pencil-line")),
+        "join": ("matter.open", BulkAction(_("归入已有事项"), build_link_action, icon="merge")),
+        "answer": ("matter.open", BulkAction(_("批量答复"), build_answer_action, icon="pencil-line")),
         "slips": ("voice.record", BulkAction(_("打印回执"), icon="ticket")),
         "print": ("voice.read", BulkAction(_("打印清单"), icon="printer")),
     }

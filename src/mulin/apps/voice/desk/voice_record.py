@@ -121,7 +121,7 @@ def show_voice(request: Request, number: str, what: str = "") -> HttpResponse:
     viewer, now = request.viewer, timezone.now()
     voice = get_staff_voice_or_404(viewer, number)
     ways = VoiceActions(request, voice, now)
-    actions = ways.build()
+    actions = ways.build_permitted_actions()
     if what and (what in actions or request.method == "POST"):
         set_requested_action(request, what)
     direct = ways.waits and ways.may_open and (ways.back == IN_TURN or "together" in request.GET)

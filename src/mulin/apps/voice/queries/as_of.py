@@ -109,10 +109,10 @@ def find_overdue_at_each(ends: Sequence[datetime]) -> list[OverdueByThread]:
     # The entries are read only if some moment is missing from the cache, and then once for all moments.
     together = cache(lambda: _fold_overdue_matters(ends))
 
-    def at(until: datetime) -> OverdueByThread:
+    def get_overdue_at(until: datetime) -> OverdueByThread:
         return together()[until]
 
-    return [cache_count(partial(at, until), "late with", until, now=until) for until in ends]
+    return [cache_count(partial(get_overdue_at, until), "late with", until, now=until) for until in ends]
 
 
 def _fold_overdue_matters(ends: Sequence[datetime]) -> dict[datetime, OverdueByThread]:

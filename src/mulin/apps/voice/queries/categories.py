@@ -109,7 +109,7 @@ class _ClassifierCache:
         self._lock = Lock()
         self._known: tuple[str, Model] | None = None
 
-    def model(self) -> Model | None:
+    def get_classifier(self) -> Model | None:
         """Return the trained classifier, else one built from category keywords; None if there are no categories."""
         sha, key = _get_active_classifier_key()
         with self._lock:
@@ -139,7 +139,7 @@ def build_category_keywords(rows: Sequence[Category]) -> dict[str, list[str]]:
 
 def suggest_categories(text: str) -> list[CategorySuggestion]:
     """Return the three most likely categories for a text, best first; nothing is ever filed automatically."""
-    model = _reader.model() if text.strip() else None
+    model = _reader.get_classifier() if text.strip() else None
     if model is None:
         return []
     called = get_current_category_names()

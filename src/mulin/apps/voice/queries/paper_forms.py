@@ -87,8 +87,8 @@ def sort_for_delivery(numbers: Iterable[str], *, named_only: bool) -> list[str]:
     if named_only:
         rows = rows.exclude(speaker=None, speaker_group=None, speaker_name="")
 
-    def order(voice: Voice) -> tuple[int, list[str], int]:
+    def build_walking_order_key(voice: Voice) -> tuple[int, list[str], int]:
         rank = 0 if _is_below_community(voice) else 1 if voice.address else 2
         return rank, build_natural_sort_key(voice.place_path + (voice.address if rank else "")), voice.pk
 
-    return [voice.thread.number for voice in sorted(rows, key=order)]
+    return [voice.thread.number for voice in sorted(rows, key=build_walking_order_key)]

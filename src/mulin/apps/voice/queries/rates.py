@@ -137,7 +137,7 @@ def compute_rates(narrow: RateScope, *, now: datetime, least: int) -> RateSet:
 def compute_rates_for_scopes(narrows: Sequence[RateScope], *, now: datetime, least: int) -> list[RateSet]:
     """Compute the answered, solved and satisfied rates for each of several scopes, in one query."""
 
-    def counted(narrow: RateScope, which: RateKind, tag: str) -> Any:
+    def build_count_query(narrow: RateScope, which: RateKind, tag: str) -> Any:
         rounds: Any = _filter_rounds_in_scope(
             narrow, _get_month_column(which)
         )  # the type checker does not know the columns made here
@@ -146,7 +146,7 @@ def compute_rates_for_scopes(narrows: Sequence[RateScope], *, now: datetime, lea
         }
         return rounds.values(tag=Value(tag)).annotate(**counts).values_list("tag", "n_good", "n_all", "n_silent")
 
-    asked = [counted(narrow, which, f"{n} {which}") for n, narrow in enumerate(narrows) for which in RateKind]
+    asked = [build_count_query(narrow, which, f"{n} {which}") for n, narrow in enumerate(narrows) for which in RateKind]
     found = {tag: Rate(good, n, silent, least) for tag, good, n, silent in asked[0].union(*asked[1:], all=True)}
     none = Rate(0, 0, 0, least)
     return [RateSet(*(found.get(f"{n} {which}", none) for which in RateKind)) for n in range(len(narrows))]

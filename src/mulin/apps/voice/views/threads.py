@@ -52,7 +52,7 @@ def parse_matter_filters(request: Request) -> MatterFilters:
 def show_public_matter_list(request: Request) -> HttpResponse:
     """Show the public list of matters (大家的事), cached because it is the same for everybody."""
 
-    def draw() -> SafeString:
+    def render_matter_list() -> SafeString:
         now = timezone.now()
         filters = parse_matter_filters(request)
         rows = DeepPaginator(list_visible_matters(ANONYMOUS, filters, now=now), ROWS).get_page(request.GET.get("page"))
@@ -76,7 +76,9 @@ def show_public_matter_list(request: Request) -> HttpResponse:
         return render_to_string("voice/matters_found.html", context)
 
     return render(
-        request, "voice/matter_list.html", {"found": get_cached_fragment(f"matters?{request.GET.urlencode()}", draw)}
+        request,
+        "voice/matter_list.html",
+        {"found": get_cached_fragment(f"matters?{request.GET.urlencode()}", render_matter_list)},
     )
 
 
@@ -84,7 +86,7 @@ def _render_cached_matter_page(matter: Matter) -> SafeString:
     """Render a matter's public page content, cached because it is the same for everybody."""
     number = matter.thread.number
 
-    def draw() -> SafeString:
+    def render_matter_content() -> SafeString:
         context = {
             "matter": matter,
             "window_ends": to_last_second(matter.window_ends),
@@ -93,7 +95,7 @@ def _render_cached_matter_page(matter: Matter) -> SafeString:
         }
         return render_to_string("voice/thread_whole.html", context)
 
-    return get_cached_fragment(f"thread.{number}", draw)
+    return get_cached_fragment(f"thread.{number}", render_matter_content)
 
 
 @declare_page_access(everybody=True, post=True)

@@ -34,7 +34,7 @@ def _download_media(work: JobRun, row: WeChatMessage) -> Photo | ValidatedRecord
     if account is None:
         return UNREACHABLE
     try:
-        with work.held():
+        with work.keep_lease_alive():
             data = account.fetch_media(row.media_key)
             return Photo(data) if row.media_type == "image" else audio.validate_recording(data)
     except BadSound as refusal:

@@ -90,7 +90,7 @@ def _build_account_actions(request: Request, row: Login) -> dict[str, Action]:
     by, now = request.viewer, timezone.now()
     staff = row.kind == Login.Kind.STAFF
 
-    def call(action: Callable[..., object]) -> Callable[[Any], object]:
+    def bind_account_action(action: Callable[..., object]) -> Callable[[Any], object]:
         return lambda form: action(row, by=by, now=now, **form.cleaned_data)
 
     def link_resident(form: ResidentLinkForm) -> None:
@@ -100,7 +100,7 @@ def _build_account_actions(request: Request, row: Login) -> dict[str, Action]:
     return {
         "grant": Action(
             _("授予角色"),
-            call(actions.grant_role),
+            bind_account_action(actions.grant_role),
             partial(RoleGrantForm, places=list_managed_places(by)),
             offered=staff,
             note=_("立即生效，并记入公开台账。"),
@@ -117,7 +117,9 @@ def _build_account_actions(request: Request, row: Login) -> dict[str, Action]:
         ),
         "password": Action(
             _("重置密码"),
-            lambda form: render_initial_password_slip(request, row, str(call(actions.issue_initial_password)(form))),
+            lambda form: render_initial_password_slip(
+                request, row, str(bind_account_action(actions.issue_initial_password)(form))
+            ),
             IdempotentForm,
             offered=row.kind != Login.Kind.RESIDENT,
             note=_("现在的密码立即失效，不能撤回。本人凭新打印的初始密码登录。"),
@@ -126,21 +128,21 @@ def _build_account_actions(request: Request, row: Login) -> dict[str, Action]:
         ),
         "reset": Action(
             _("重置手机验证"),
-            call(actions.reset_second_factor),
+            bind_account_action(actions.reset_second_factor),
             offered=_has_second_factor(row),
             note=_("本人立即退出，下次登录时重新设置，不能撤回。请先核实是不是本人要换。"),
             success=_("手机验证已重置，下次登录时重新设置。"),
         ),
         "disable": Action(
             _("停用账号"),
-            call(actions.disable_login),
+            bind_account_action(actions.disable_login),
             offered=row.is_active,
             note=_("本人立即退出，不能再登录。以后可以重新开通。"),
             success=_("账号已停用，已经打开的页面立即失效。"),
         ),
         "enable": Action(
             _("重新开通"),
-            call(actions.enable_login),
+            bind_account_action(actions.enable_login),
             offered=not row.is_active,
             note=_("本人可以重新登录。"),
             success=_("账号已重新开通。"),

@@ -74,7 +74,7 @@ def list_api_keys(request: Request) -> HttpResponse:
     if not viewer.can("access.manage", whole.path):
         raise Http404  # a key opens the whole street, so only who manages all of it
 
-    def make_key(form: ApiKeyForm) -> HttpResponse:
+    def create_key_from_form(form: ApiKeyForm) -> HttpResponse:
         made = actions.create_api_key(whole, by=viewer, now=timezone.now(), **form.cleaned_data)
         return render_printout(request, "access/key_paper.html", {"made": made}, discloses=NOBODY)
 
@@ -91,7 +91,9 @@ def list_api_keys(request: Request) -> HttpResponse:
         filters=[SearchFilter(_("程序"), ["name"], storable=True)],
         columns=COLUMNS,
         export=Export(NOBODY),
-        actions={"new": Action(_("签发密钥"), make_key, ApiKeyForm, note=note, success="", icon="key-round")},
+        actions={
+            "new": Action(_("签发密钥"), create_key_from_form, ApiKeyForm, note=note, success="", icon="key-round")
+        },
         primary="new",
         default_post="new",
         empty=_("还没有发过密钥"),

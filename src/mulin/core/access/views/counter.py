@@ -38,7 +38,7 @@ def issue_and_print_card(request: Request, person: UUID) -> HttpResponse:
     """Issue a resident a neighbour card, and respond with the card to print."""
     holder = get_person_or_404(request.viewer, person, "card.issue")
 
-    def run(form: IssueCardForm) -> HttpResponse:
+    def issue_card_from_form(form: IssueCardForm) -> HttpResponse:
         issued = actions.issue_neighbour_card(holder, by=request.viewer, now=timezone.now(), **form.cleaned_data)
         context = {
             "issued": issued,
@@ -52,7 +52,7 @@ def issue_and_print_card(request: Request, person: UUID) -> HttpResponse:
         return render_printout(request, "access/card_paper.html", context, discloses=discloses)
 
     note = _("新卡一发，旧卡马上停用。卡和密码当场打印，密码只显示这一次。")
-    action = Action(_("发放或补办邻里卡"), run, IssueCardForm, note=note, button=_("发卡"), success="")
+    action = Action(_("发放或补办邻里卡"), issue_card_from_form, IssueCardForm, note=note, button=_("发卡"), success="")
     return serve_action(request, build_person_page_subject(holder), action)
 
 
@@ -114,7 +114,7 @@ def issue_unit_sign_in_link(request: Request, group: UUID) -> HttpResponse:
     if not viewer.can("card.issue", unit.place_path):
         raise Http404
 
-    def run(form: IdempotentForm) -> HttpResponse:
+    def create_link_from_form(form: IdempotentForm) -> HttpResponse:
         made = actions.create_unit_link(unit, by=viewer, now=timezone.now(), key=form.cleaned_data["key"])
         address = request.build_absolute_uri(reverse("access:link")) + "?" + urlencode({"t": made.token})
         context = {
@@ -129,4 +129,6 @@ def issue_unit_sign_in_link(request: Request, group: UUID) -> HttpResponse:
     subject = ActionSubject(
         title=unit.title, url=reverse("group", args=[group]), parent=Link(_("单位与组织"), reverse("groups"))
     )
-    return serve_action(request, subject, Action(_("生成登录链接"), run, IdempotentForm, note=note, success=""))
+    return serve_action(
+        request, subject, Action(_("生成登录链接"), create_link_from_form, IdempotentForm, note=note, success="")
+    )

@@ -115,7 +115,7 @@ def add_data_request(request: Request, uuid: UUID) -> HttpResponse:
     if kind not in Kind.values:
         return redirect("people:person", uuid)
 
-    def run(form: DataRequestForm) -> HttpResponse:
+    def create_request_from_form(form: DataRequestForm) -> HttpResponse:
         data = form.cleaned_data
         row = actions.create_data_request(
             person=person,
@@ -141,7 +141,14 @@ def add_data_request(request: Request, uuid: UUID) -> HttpResponse:
     form = partial(
         CorrectionRequestForm if kind == Kind.CORRECTION else DataRequestForm, kind=kind, delegates=delegates
     )
-    action = Action(get_data_request_labels()[kind], run, form, note=notes[kind], button=_("登记申请"), success="")
+    action = Action(
+        get_data_request_labels()[kind],
+        create_request_from_form,
+        form,
+        note=notes[kind],
+        button=_("登记申请"),
+        success="",
+    )
     return serve_action(request, build_person_page_subject(person), action)
 
 

@@ -47,14 +47,21 @@ def serve_wrong_person_page(
 ) -> HttpResponse:
     """Ask for the right person, list the effects, and call `move`; `instead` is the link if it was nobody."""
 
-    def run(sent: forms.Form) -> None:
+    def reassign_to_chosen_person(sent: forms.Form) -> None:
         person = resolve_person_field(sent, "who", request.viewer)
         move(person, sent)
         messages.success(request, _("改好了，现在记的是%(name)s。") % {"name": person.name})
 
     then = [*then, _("台账里记下改过一次，两边只写编号，不写名字。")]
     context = {"what": what, "was": was, "then": then, "instead": instead}
-    action = Action(label, run, form, success="", button=_("改成这一位"), intro="access/wrong_person_intro.html")
+    action = Action(
+        label,
+        reassign_to_chosen_person,
+        form,
+        success="",
+        button=_("改成这一位"),
+        intro="access/wrong_person_intro.html",
+    )
     return serve_action(request, replace(subject, facts="access/wrong_person_facts.html", context=context.copy), action)
 
 

@@ -70,7 +70,7 @@ class _MeetingBatch:
     stored: int
     last: MeetingTransaction | None = None
 
-    def reuse_transition(self, writer: RegisterWriter) -> MeetingTransaction | None:
+    def reuse_last_transaction(self, writer: RegisterWriter) -> MeetingTransaction | None:
         """Return the last action's state, or None if that action is still running or the entries have changed."""
         last, self.last = self.last, None
         if last is None or last.lines[self.stored :] != _list_pending_entries(writer, last.meeting):
@@ -92,7 +92,7 @@ def _find_batch_for_meeting(number: str) -> _MeetingBatch | None:
 
 def _lock_meeting(writer: RegisterWriter, number: str) -> MeetingTransaction:
     kept = _find_batch_for_meeting(number)
-    if kept is not None and (held := kept.reuse_transition(writer)) is not None:
+    if kept is not None and (held := kept.reuse_last_transaction(writer)) is not None:
         return held
     meeting = lock_row_or_404(Meeting, "thread", "convenor", "place", thread__number=number)
     lines = writer.list_thread_entries(meeting.thread)
@@ -129,7 +129,7 @@ def meeting_transaction(
     Without `check_permission` the caller checks who may act.
     """
 
-    def authorize(held: MeetingTransaction) -> None:
+    def require_meeting_permission(held: MeetingTransaction) -> None:
         require_permission_at(by, "meeting.call", held.meeting.place_path)
         if any(item.about for item in held.state.items.values()):
             for guard in _guards.values():
@@ -138,7 +138,7 @@ def meeting_transaction(
     kept = _find_batch_for_meeting(number)
     with action_transaction(
         lambda writer: _lock_meeting(writer, number),
-        authorize if check_permission else None,
+        require_meeting_permission if check_permission else None,
         by=by,
         now=now,
         key=format_action_token(act) if act else key,

@@ -80,12 +80,12 @@ def upload_item_material(request: Request, number: str, order: int) -> HttpRespo
     if order not in state.items:
         raise Http404
 
-    def send(form: MaterialForm) -> None:
+    def save_material(form: MaterialForm) -> None:
         file = form.cleaned_data.pop("file")
         files = [file.read()] if file else []
         actions.publish_item_material(number=number, order=order, files=files, by=by, now=now, **form.cleaned_data)
 
-    def list_context() -> dict[str, Any]:
+    def build_context() -> dict[str, Any]:
         return {
             "item": state.items[order],
             "late": state.material_by is not None and to_local_date(now) > state.material_by,
@@ -94,14 +94,16 @@ def upload_item_material(request: Request, number: str, order: int) -> HttpRespo
 
     action = Action(
         _("发送材料"),
-        send,
+        save_material,
         MaterialForm,
         note=_("说明和文件会在会议的公开页面上发布。"),
         success=_("材料已发布。"),
         intro="meetings/material_intro.html",
         draft=f"material-{number}-{order}",
     )
-    return serve_action(request, build_meeting_subject(row, list_context, facts="meetings/material_facts.html"), action)
+    return serve_action(
+        request, build_meeting_subject(row, build_context, facts="meetings/material_facts.html"), action
+    )
 
 
 @declare_page_access(verb="meeting.call", post=True)
@@ -109,13 +111,13 @@ def enter_notice_posting(request: Request, number: str) -> HttpResponse:
     """Show and handle the form that records when and where a meeting's notice was posted, with a photo."""
     row, by, now = get_managed_meeting_or_404(request, number), request.viewer, timezone.now()
 
-    def post(form: NoticePostedForm) -> None:
+    def save_posting(form: NoticePostedForm) -> None:
         photo = form.cleaned_data.pop("photo")
         actions.record_notice_posted(
             number=number, photo=photo.read() if photo else None, by=by, now=now, **form.cleaned_data
         )
 
-    def list_context() -> dict[str, Any]:
+    def build_context() -> dict[str, Any]:
         plan = queries.build_meeting_progress(row, now=now)
         photos = {one.sha256: one for one in row.thread.attachments.filter(role=NOTICE)}
         return {
@@ -126,11 +128,11 @@ def enter_notice_posting(request: Request, number: str) -> HttpResponse:
 
     action = Action(
         _("张贴通知"),
-        post,
+        save_posting,
         partial(NoticePostedForm, initial={"posted_at": now}),
         note=_("张贴的时间、位置和照片会公开。通知期从张贴当天算起。"),
         success=_("已登记张贴。"),
         button=_("登记张贴"),
         intro="meetings/notice_intro.html",
     )
-    return serve_action(request, build_meeting_subject(row, list_context, facts="meetings/notice_facts.html"), action)
+    return serve_action(request, build_meeting_subject(row, build_context, facts="meetings/notice_facts.html"), action)

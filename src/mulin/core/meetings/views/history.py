@@ -52,12 +52,14 @@ WITHOUT_TEXT = frozenset({"minutes_confirmed"})  # its text is a hash
 def build_thread_timeline(thread: Thread, headings: Mapping[str, Heading]) -> list[TimelineItem]:
     """List a thread's entries that have a heading, newest first; repeats such as sign-ins become one line."""
 
-    def describe(line: EntryData) -> str:
+    def describe_timeline_entry(line: EntryData) -> str:
         return (
             "" if line.verb in WITHOUT_TEXT else translate_stored_text(entry_text.describe_entry(thread.kind, line)[1])
         )
 
-    items = build_register_timeline(thread, headings, describe=describe, keep=lambda line: line.verb in headings)
+    items = build_register_timeline(
+        thread, headings, describe=describe_timeline_entry, keep=lambda line: line.verb in headings
+    )
     runs = [list(run) for _same, run in groupby(items, lambda item: (item.title, item.who, item.text))]
     return [
         replace(run[0], title=_("%(what)s（%(n)s 次）") % {"what": run[0].title, "n": len(run)}) if run[1:] else run[0]

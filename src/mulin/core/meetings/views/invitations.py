@@ -25,7 +25,7 @@ def add_meeting_invitation(request: Request, number: str) -> HttpResponse:
     row, by, now = get_managed_meeting_or_404(request, number), request.viewer, timezone.now()
     units = list_groups_near_meeting(row).filter(answers=True)
 
-    def send(form: MeetingInvitationForm) -> str:
+    def send_invitation(form: MeetingInvitationForm) -> str:
         actions.invite_to_meeting(number=number, by=by, now=now, **form.cleaned_data)
         return reverse("meetings:invitations", args=[number])
 
@@ -40,7 +40,7 @@ def add_meeting_invitation(request: Request, number: str) -> HttpResponse:
     )
     action = Action(
         _("邀请参会"),
-        send,
+        send_invitation,
         partial(MeetingInvitationForm, offices=queries.list_offices_for_meeting(row, now), units=units),
         note=_("请点名邀请能作决定的人。邀请了谁、如何答复、是否到会，都会公开。"),
         success=_("已邀请。"),

@@ -86,7 +86,7 @@ def _serve_add_people_form(request: Request, row: Meeting, state: rules.MeetingS
     by, now, words = request.viewer, timezone.now(), request.GET.get("q", "")[:120]
     before = list_previous_roll(row) if row.procedure else []
 
-    def add(form: AddToRollForm) -> str:
+    def add_people(form: AddToRollForm) -> str:
         actions.add_to_roll(
             number=row.thread.number, lines=_collect_new_roll_lines(form, row, before, by, now), by=by, now=now
         )
@@ -102,7 +102,7 @@ def _serve_add_people_form(request: Request, row: Meeting, state: rules.MeetingS
     )
     action = Action(
         _("新增人员"),
-        add,
+        add_people,
         form,
         note=_("公开页面只显示人数，以及本人同意公布的姓名。"),
         success=_("已加入名单。"),
@@ -113,17 +113,17 @@ def _serve_add_people_form(request: Request, row: Meeting, state: rules.MeetingS
 
 
 def _build_remove_from_roll_action(request: Request, number: str, lines: Sequence[Listed]) -> Action:
-    def strike(_form: object) -> None:
+    def remove_people(_form: object) -> None:
         by, now = request.viewer, timezone.now()
         with actions.batch_meeting_actions(number, by=by, now=now):
             for line in lines:
                 actions.remove_from_roll(number=number, listed=line.uuid, by=by, now=now)
 
-    return Action(_("移出名单"), strike, note=_("应到人数和法定人数会重新计算。"), success=_("已移出名单。"))
+    return Action(_("移出名单"), remove_people, note=_("应到人数和法定人数会重新计算。"), success=_("已移出名单。"))
 
 
 def _build_publish_names_action(request: Request, number: str, lines: Sequence[Listed]) -> Action:
-    def publish(form: PublishNameForm) -> None:
+    def save_name_visibility(form: PublishNameForm) -> None:
         by, now = request.viewer, timezone.now()
         with actions.batch_meeting_actions(number, by=by, now=now):
             for line in lines:
@@ -131,7 +131,7 @@ def _build_publish_names_action(request: Request, number: str, lines: Sequence[L
 
     return Action(
         _("公布姓名设置"),
-        publish,
+        save_name_visibility,
         partial(PublishNameForm, initial={"named": "yes" if all(line.named for line in lines) else "no"}),
         note=_("须先征得本人同意。姓名会出现在公开页面和通知上，本人可以随时撤回。"),
         button=_("保存"),
@@ -146,7 +146,7 @@ def _build_name_cell(line: Listed) -> Cell:
 
 
 def _build_columns(row: Meeting, viewer: Viewer) -> list[Column]:
-    def link(name: str, line: Listed) -> str:
+    def build_line_url(name: str, line: Listed) -> str:
         return reverse(name, args=[row.thread.number, line.uuid])
 
     return [
@@ -158,13 +158,15 @@ def _build_columns(row: Meeting, viewer: Viewer) -> list[Column]:
         ),
         Column(
             _("公布姓名"),
-            lambda line: Cell(_("公布") if line.named else _("不公布"), href=link("meetings:publish_name", line)),
+            lambda line: Cell(
+                _("公布") if line.named else _("不公布"), href=build_line_url("meetings:publish_name", line)
+            ),
             sort="named",
         ),
         Column(_("电话"), lambda line: build_call_cell(line.person, viewer)),
         Column(
             _("操作"),
-            lambda line: Cell(_("移出名单"), href=link("meetings:strike_off", line)),
+            lambda line: Cell(_("移出名单"), href=build_line_url("meetings:strike_off", line)),
             shown=row.state in EDITABLE_STATES,
         ),
     ]

@@ -54,7 +54,7 @@ def add_meeting(request: Request) -> HttpResponse:
     offered = queries.list_procedures_in_force(to_local_date(now), own.path if own else "")
     chosen = next((one for one in offered if one.code == way), None)
 
-    def create(form: NewMeetingForm) -> str:
+    def create_meeting_from_form(form: NewMeetingForm) -> str:
         row = actions.create_meeting(by=viewer, now=now, **form.cleaned_data)
         return reverse("meetings:call", args=[row.thread.number])
 
@@ -66,7 +66,7 @@ def add_meeting(request: Request) -> HttpResponse:
     )
     action = Action(
         _("新建会议"),
-        create,
+        create_meeting_from_form,
         lambda *sent: NewMeetingForm(
             *sent, places=places, procedures=offered, initial={"place": places.first(), "way": way}
         ),
@@ -120,7 +120,7 @@ def edit_meeting_schedule(request: Request, number: str) -> HttpResponse:
     row, now = get_managed_meeting_or_404(request, number), timezone.now()
     state = queries.load_meeting_state(row)
 
-    def save_call(form: CallMeetingForm) -> None:
+    def save_schedule(form: CallMeetingForm) -> None:
         data, coming = form.cleaned_data, row.invitations.filter(answer__in=ACCEPTING_ANSWERS)
         before = coming.count()
         outdated = data["based_on"] not in (
@@ -148,7 +148,7 @@ def edit_meeting_schedule(request: Request, number: str) -> HttpResponse:
     )
     action = Action(
         _("修改时间地点") if row.starts_at else _("安排会议"),
-        save_call,
+        save_schedule,
         lambda *sent: _build_call_form(row, state, now, *sent),
         note=_("时间、地点和通知内容会立即公开，并通知相关居民。"),
         success="",

@@ -71,16 +71,16 @@ class Account:
     def values(self, message: Message, limit: Callable[[str], int]) -> dict[str, str]:
         """Return the general template's variables within `limit`; raise UndeliverableError if text is lost."""
 
-        def accepts(name: str, _ours: str, value: str) -> bool:
+        def is_within_limit(name: str, _ours: str, value: str) -> bool:
             return len(value) <= limit(name)
 
         general = self.templates[TemplateKind.NEWS]
         fitted = template_filling.fit_message_to_template(
-            message, {TemplateKind.NEWS: general}, accepts, opens_link=False
+            message, {TemplateKind.NEWS: general}, is_within_limit, opens_link=False
         )
         if message.whole and not fitted.whole:
             raise UndeliverableError("the template cannot carry the message")
-        return template_filling.fill_template_variables(fitted, general, accepts)
+        return template_filling.fill_template_variables(fitted, general, is_within_limit)
 
 
 def _read_template(prefix: str, suffix: str) -> Template:

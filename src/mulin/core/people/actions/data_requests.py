@@ -56,7 +56,7 @@ class Correction:
     wrong: str
     right: str
 
-    def text(self) -> str:
+    def to_json(self) -> str:
         """Return the correction as JSON, to be stored as a sealed text."""
         return json.dumps({"field": self.field, "wrong": self.wrong, "right": self.right}, ensure_ascii=False)
 
@@ -107,7 +107,7 @@ def create_data_request(
     if (kind == Kind.CORRECTION) != (wrong is not None):
         raise Refusal(_("请写下哪里不对、应该是什么。"))
     _require_identity_proof(person, proof, delegate, by, now)
-    said = _clean_correction(wrong).text() if wrong else collapse_whitespace(note)[:LONGEST]
+    said = _clean_correction(wrong).to_json() if wrong else collapse_whitespace(note)[:LONGEST]
     own = by.person == str(person.uuid)
     with write_to_register(by=by, now=now, on_behalf_of="" if own else str(person.uuid)) as writer:
         earlier = idempotency.claim_form_token(key, now=now)

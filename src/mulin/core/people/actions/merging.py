@@ -94,7 +94,7 @@ def merge_people(
         if not kept.source_key and gone.source_key:
             work.update_rows(kept_row, source_key=gone.source_key, source_list=gone.source_list)
         work.update_rows(Person.records.filter(pk=gone.pk), merged_into=kept)
-        made = {"made_at": now, "made_by": by.ref, "steps": work.text(), "two_homes": two_homes}
+        made = {"made_at": now, "made_by": by.ref, "steps": work.dump_undo_steps(), "two_homes": two_homes}
         Merge.objects.create(other=gone, kept=kept, one_of_each=True, **made)
         kept.refresh_from_db()
         if kept.left_on and one_lived_here:

@@ -213,13 +213,13 @@ def register_fact_source(prefix: str, source: Callable[[], Iterable[Fact]]) -> N
 def list_facts(viewer: Viewer, path: str = "") -> list[Fact]:
     """Return the facts that the viewer may read anywhere, or in the communities at or below a path."""
 
-    def overlaps(one: str, other: str) -> bool:
+    def paths_overlap(one: str, other: str) -> bool:
         return one.startswith(other) or other.startswith(one)
 
     def is_readable(fact: Fact) -> bool:
         paths = (grant.path for grant in viewer.grants if grant.verb == (fact.verb or "people.read"))
-        return overlaps(fact.place_path, path) and any(
-            overlaps(one, path) and overlaps(one, fact.place_path) for one in paths
+        return paths_overlap(fact.place_path, path) and any(
+            paths_overlap(one, path) and paths_overlap(one, fact.place_path) for one in paths
         )
 
     found = [*_facts.values(), *(fact for source in _sources.values() for fact in source())]

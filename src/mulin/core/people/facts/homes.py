@@ -67,14 +67,14 @@ def _load_visible_places(reading: FactContext) -> dict[str, tuple[str, str]]:
 def _build_place_criterion(*kinds: str) -> Criterion:
     """Build a filter by place; a person registered only at an enclosing place counts as unknown."""
 
-    def describe(path: str, reading: FactContext) -> str:
+    def describe_place(path: str, reading: FactContext) -> str:
         kind, title = reading.load_once(_load_visible_places).get(path, ("", ""))
         return title if kind in kinds else ""
 
-    def match(path: str, _reading: FactContext) -> ConditionMatch:
+    def build_place_match(path: str, _reading: FactContext) -> ConditionMatch:
         return ConditionMatch(Q(place_path__below=path), Q(place_path__in=list_path_prefixes(path)[1:-1]))
 
-    return Criterion(match, describe)
+    return Criterion(build_place_match, describe_place)
 
 
 def load_grid_labels(reading: FactContext) -> dict[str, str]:

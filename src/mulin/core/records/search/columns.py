@@ -27,17 +27,17 @@ def _build_word_filter(ways: Spellings, columns: Sequence[str]) -> Q:
 def build_column_search_filter(text: str, columns: Sequence[str]) -> Q:
     """Return a Q for rows that contain every search word in one of the columns; blank text matches nothing."""
 
-    def contain(words: Iterable[Spellings]) -> Q:
+    def build_all_words_filter(words: Iterable[Spellings]) -> Q:
         each = [_build_word_filter(ways, columns) for ways in words]
         return reduce(and_, each) if each else Q(pk__in=[])
 
-    found = contain(parse_search_question(text))
+    found = build_all_words_filter(parse_search_question(text))
     # Columns are stored as written, so full-width signs are also looked for as they were typed.
     typed = text.replace("\x00", " ").split()
     return (
         found
         if normal(text).split() == [word.lower() for word in typed]
-        else found | contain((word,) for word in typed)
+        else found | build_all_words_filter((word,) for word in typed)
     )
 
 

@@ -142,12 +142,12 @@ class CellLayouts:
         if photo is None:
             return ()
         words = f"{photo.caption}　{photo.credit} 摄" if photo.credit else photo.caption
-        return break_into_lines(words, int(self.grid.span(columns) / SMALL), 0, self._widths)
+        return break_into_lines(words, int(self.grid.get_span_width(columns) / SMALL), 0, self._widths)
 
     def get_wrapped_table(self, index: int, columns: int) -> WrappedTable | None:
         """Return a story's table laid out over the given columns; None if it has none or the width is too small."""
         table = self.items[index].table
-        return wrap_table(table, self.grid.span(columns), self._widths) if table else None
+        return wrap_table(table, self.grid.get_span_width(columns), self._widths) if table else None
 
     def get_costs_by_height(self, index: int, columns: int) -> CostsByHeight:
         """Return a story's layout penalty at every height, for the given width."""
@@ -195,7 +195,7 @@ class CellLayouts:
         weight = self.items[index].story.priority
         least_across = 2 if weight == LEAD_PRIORITY and columns > 2 else 1  # the lead is seen from across the street
         for across in range(least_across, min(columns, 2 if weight < 8 else COLUMNS) + 1):
-            high = self.grid.span(across) * photo[1] / photo[0]
+            high = self.grid.get_span_width(across) * photo[1] / photo[0]
             below = len(self.get_caption_lines(index, across)) * CAPTION + 9
             least, most = ((high * crop + below) / self.grid.pitch for crop in CROP)
             if math.ceil(least) <= math.floor(most):

@@ -30,15 +30,15 @@ class Grid:
     rows: int
     times: float = 1.0
 
-    def span(self, columns: int) -> int:
+    def get_span_width(self, columns: int) -> int:
         """Return the width in points of a number of columns and the gutters between them."""
         return columns * self.measure * self.size + (columns - 1) * self.gutter
 
-    def x(self, column: int) -> float:
+    def get_column_left(self, column: int) -> float:
         """Return the left edge of a column, in points."""
-        return (self.width - self.span(COLUMNS)) / 2 + column * (self.span(1) + self.gutter)
+        return (self.width - self.get_span_width(COLUMNS)) / 2 + column * (self.get_span_width(1) + self.gutter)
 
-    def y(self, row: float) -> float:
+    def get_row_top(self, row: float) -> float:
         """Return the top edge of a row, in points."""
         return (self.height - self.rows * self.pitch) / 2 + row * self.pitch
 
@@ -55,7 +55,7 @@ def enlarge_grid(grid: Grid, measure: int) -> Grid:
     [(10.0, 72), (11.5, 62), (13.6, 53)]
 
     """
-    times = grid.span(COLUMNS) / replace(grid, measure=measure).span(COLUMNS)
+    times = grid.get_span_width(COLUMNS) / replace(grid, measure=measure).get_span_width(COLUMNS)
     return replace(
         grid,
         width=grid.width / times,

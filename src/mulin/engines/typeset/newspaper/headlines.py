@@ -75,7 +75,7 @@ class HeadlineBreakCosts:
             self._single.update(text)
             self._pairs.update(map("".join, pairwise(text)))
 
-    def cost(self, title: str, gap: int) -> int:
+    def compute_break_cost(self, title: str, gap: int) -> int:
         """Return the cost of breaking a title before the character at index `gap`; lower is better."""
         before, after = title[gap - 1], title[gap]
         if after in NEVER_FIRST or before in NEVER_LAST or (LETTER.match(before) and LETTER.match(after)):
@@ -155,25 +155,25 @@ def break_headline(
     if sums[-1] - sum(gaps) - HALF > room * most:
         return None
 
-    def length(start: int, end: int) -> int:
+    def measure_line_width(start: int, end: int) -> int:
         return sums[end] - sums[start] - gaps[start] - (HALF if title[end - 1] in CLOSING else 0)
 
     @cache
-    def best(start: int, left: int) -> tuple[int, int, tuple[str, ...]] | None:
-        if length(start, len(title)) <= room:
+    def find_best_breaks(start: int, left: int) -> tuple[int, int, tuple[str, ...]] | None:
+        if measure_line_width(start, len(title)) <= room:
             return 0, 0, (title[start:].strip(),)
         found = None
         for end in range(start + 1, len(title)) if left > 1 else ():
-            if length(start, end) > room:
+            if measure_line_width(start, end) > room:
                 break
-            if after := best(end, left - 1):
-                seam = seams.cost(title, end)
-                uneven = abs(length(start, end) - sums[-1] // most) // 200
+            if after := find_best_breaks(end, left - 1):
+                seam = seams.compute_break_cost(title, end)
+                uneven = abs(measure_line_width(start, end) - sums[-1] // most) // 200
                 cost = (after[0] + seam + uneven, max(seam, after[1]), (title[start:end].strip(), *after[2]))
                 found = cost if found is None else min(found, cost)
         return found
 
-    made = best(0, most)
+    made = find_best_breaks(0, most)
     return None if made is None else (made[1], made[2])
 
 
@@ -199,7 +199,7 @@ def lay_out_headline(
         With more rows than any page has when the title does not fit this width.
 
     """
-    width = grid.span(columns)
+    width = grid.get_span_width(columns)
     sizes = SIZES[columns][min(modest, len(SIZES[columns]) - 2) :]
     tries = [(size, most) for most in range(1, LINES[columns] + 1) for size in sizes]
     tries += [(sizes[-1], most) for most in range(LINES[columns] + 1, MOST_LINES + 1)]

@@ -86,14 +86,25 @@ def build_page_elements(paper: Newspaper, layout: Layout, ink: TextSanitizer) ->
             words = [ink.make_printable(paper.imprint)]
             marks.append(
                 _build_text_element(
-                    grid.x(0), grid.y(grid.rows) + 2, grid.span(COLUMNS), words, 7.5 / grid.times, align="center"
+                    grid.get_column_left(0),
+                    grid.get_row_top(grid.rows) + 2,
+                    grid.get_span_width(COLUMNS),
+                    words,
+                    7.5 / grid.times,
+                    align="center",
                 )
             )
         elif paper.proof and number == len(layout.pages) - 1:
             words = [ink.make_printable(paper.proof)]
             marks.append(
                 _build_text_element(
-                    grid.x(0), grid.y(grid.rows) + 5, grid.span(COLUMNS), words, 8, align="center", colour=SOFT
+                    grid.get_column_left(0),
+                    grid.get_row_top(grid.rows) + 5,
+                    grid.get_span_width(COLUMNS),
+                    words,
+                    8,
+                    align="center",
+                    colour=SOFT,
                 )
             )
         pages.append(marks)
@@ -136,10 +147,10 @@ def _build_rule_element(x: float, y: float, width: float, height: float, colour:
 
 def _draw_masthead(paper: Newspaper, layout: Layout, ink: TextSanitizer) -> Iterator[PageElement]:
     grid = layout.grid
-    left, top, width = grid.x(0), grid.y(0), grid.span(COLUMNS)
+    left, top, width = grid.get_column_left(0), grid.get_row_top(0), grid.get_span_width(COLUMNS)
     name = ink.make_printable(paper.name)
     inset = MARK_SIDE + 12 if paper.mark else 0
-    size = min(84, int((grid.span(3) - inset) / max(4, len(name))))
+    size = min(84, int((grid.get_span_width(3) - inset) / max(4, len(name))))
     row = grid.pitch
     if paper.licence:
         yield _build_text_element(
@@ -151,7 +162,7 @@ def _draw_masthead(paper: Newspaper, layout: Layout, ink: TextSanitizer) -> Iter
     yield _build_text_element(
         left + inset,
         top + (6.2 * row - size) / 2,
-        grid.span(3) - inset,
+        grid.get_span_width(3) - inset,
         [name],
         size,
         face="serif",
@@ -159,8 +170,8 @@ def _draw_masthead(paper: Newspaper, layout: Layout, ink: TextSanitizer) -> Iter
         colour=paper.colour,
         level=1,
     )
-    side = grid.x(3) + grid.gutter
-    beside = grid.span(2) - grid.gutter
+    side = grid.get_column_left(3) + grid.gutter
+    beside = grid.get_span_width(2) - grid.gutter
     yield _build_rule_element(side - grid.gutter, top + 4, 0.6, 5.4 * row, HAIRLINE_COLOUR)
     room = beside - (QR_SIDE + 8 if paper.link else 0)
     day = f"{format_chinese_date(paper.day)}　{format_chinese_weekday(paper.day)}"
@@ -198,7 +209,7 @@ def _draw_masthead(paper: Newspaper, layout: Layout, ink: TextSanitizer) -> Iter
 
 def _draw_page_header(paper: Newspaper, layout: Layout, number: int, ink: TextSanitizer) -> Iterator[PageElement]:
     grid = layout.grid
-    left, top, width = grid.x(0), grid.y(0) - 4, grid.span(COLUMNS)
+    left, top, width = grid.get_column_left(0), grid.get_row_top(0) - 4, grid.get_span_width(COLUMNS)
     sections = [frame.story.section for frame in layout.pages[number] if frame.story.section]
     most = max(dict.fromkeys(sections), key=sections.count, default="")
     yield _build_text_element(left, top, width / 3, [f"{number + 1} 版　{most}"], 14, bold=True, colour=paper.colour)
@@ -220,8 +231,8 @@ def _draw_page_header(paper: Newspaper, layout: Layout, number: int, ink: TextSa
 
 def _draw_story(grid: Grid, frame: Frame, colour: str) -> Iterator[PageElement]:
     head, box = frame.head, frame.box
-    x, width = grid.x(box.column), grid.span(box.columns)
-    y = grid.y(box.row) + max(2.0, ((head.rows + frame.air) * grid.pitch - head.height - 5) * 0.55)
+    x, width = grid.get_column_left(box.column), grid.get_span_width(box.columns)
+    y = grid.get_row_top(box.row) + max(2.0, ((head.rows + frame.air) * grid.pitch - head.height - 5) * 0.55)
     align = "center" if box.columns >= 3 else "left"
     yield _build_text_element(
         x,
@@ -249,7 +260,12 @@ def _draw_story(grid: Grid, frame: Frame, colour: str) -> Iterator[PageElement]:
         if run.kind == "code":
             yield from _draw_story_qr_code(grid, column, row, run, frame.story.link)
             continue
-        place = {"x": grid.x(column), "y": grid.y(row), "w": grid.span(1), "lines": run.lines}
+        place = {
+            "x": grid.get_column_left(column),
+            "y": grid.get_row_top(row),
+            "w": grid.get_span_width(1),
+            "lines": run.lines,
+        }
         indent = (1.5 if run.lines[0][:1] in OPENING else 2) if run.opens and run.kind == "text" else 0
         yield {"kind": run.kind, "indent": indent, "closes": run.closes, "colour": colour} | place
 
@@ -258,7 +274,7 @@ def _draw_photo(grid: Grid, frame: Frame, box: Box) -> Iterator[PageElement]:
     photo = frame.story.photo
     if photo is None:
         return
-    x, y, width = grid.x(box.column), grid.y(box.row), grid.span(box.columns)
+    x, y, width = grid.get_column_left(box.column), grid.get_row_top(box.row), grid.get_span_width(box.columns)
     height = box.rows * grid.pitch - len(frame.caption) * CAPTION - 9
     yield {
         "kind": "photo",
@@ -274,7 +290,7 @@ def _draw_photo(grid: Grid, frame: Frame, box: Box) -> Iterator[PageElement]:
 
 def _draw_table(grid: Grid, box: Box, table: WrappedTable, told: Table | None, colour: str) -> Iterator[PageElement]:
     """Draw a story's table with hairlines between the rows, which share any spare height."""
-    x, y, width = grid.x(box.column), grid.y(box.row) + 2, grid.span(box.columns)
+    x, y, width = grid.get_column_left(box.column), grid.get_row_top(box.row) + 2, grid.get_span_width(box.columns)
     air = (box.rows * grid.pitch - PADDING - sum(table.heights)) / len(table.rows)
     tones = ["", *((told and told.tones) or [""] * len(table.rows))]
     yield _build_rule_element(x, y - 2, width, 1.2, colour)
@@ -302,10 +318,10 @@ def _draw_table(grid: Grid, box: Box, table: WrappedTable, told: Table | None, c
 
 def _draw_story_qr_code(grid: Grid, column: int, row: int, run: LineBlock, link: str) -> Iterator[PageElement]:
     """Draw a small QR code at the end of a story, with its register number beside it."""
-    x, y, side = grid.x(column), grid.y(row) + 8, len(run.lines) * grid.pitch - 14
+    x, y, side = grid.get_column_left(column), grid.get_row_top(row) + 8, len(run.lines) * grid.pitch - 14
     place = {"x": x, "y": y, "w": side, "h": side}
     yield {"kind": "photo", "svg": draw_qr_code(link).svg, "alt": "二维码：" + link} | place
-    room = grid.span(1) - side - 8
+    room = grid.get_span_width(1) - side - 8
     words = [part for line in run.lines if line for part in _wrap_register_number(line, room)]
     yield _build_text_element(
         x + side + 8, y + side / 2 - 5.5 * len(words), room, words, SMALL, colour=SOFT, leading=0.5
@@ -327,23 +343,23 @@ def _draw_story_separators(grid: Grid, frames: Sequence[Frame]) -> Iterator[Page
         box = frame.box
         if box.row > top:
             yield _build_rule_element(
-                grid.x(box.column),
-                grid.y(box.row) - 0.62 * grid.pitch,
-                grid.span(box.columns),
+                grid.get_column_left(box.column),
+                grid.get_row_top(box.row) - 0.62 * grid.pitch,
+                grid.get_span_width(box.columns),
                 HAIRLINE,
                 HAIRLINE_COLOUR,
             )
         if box.column:
-            x = grid.x(box.column) - grid.gutter / 2
+            x = grid.get_column_left(box.column) - grid.gutter / 2
             yield _build_rule_element(
-                x, grid.y(box.row) + 2, HAIRLINE, (box.rows - 1) * grid.pitch - 6, HAIRLINE_COLOUR
+                x, grid.get_row_top(box.row) + 2, HAIRLINE, (box.rows - 1) * grid.pitch - 6, HAIRLINE_COLOUR
             )
 
 
 def _fit_filler_text(grid: Grid, box: Box, text: str) -> tuple[int, tuple[str, ...]] | None:
     """Return the largest font size at which a filler text fits its panel, with its lines; None if none does."""
     for size, most in product((12, 11, 10, 9, 8), range(1, 7)):
-        room = int((grid.span(box.columns) - 20) * EM / size) - EM  # typst sets figures apart from the text
+        room = int((grid.get_span_width(box.columns) - 20) * EM / size) - EM  # typst sets figures apart from the text
         way = break_headline(text, room, most, HeadlineBreakCosts(()), CharWidths())
         if way and 19 + most * size * 1.5 <= _compute_panel_height(grid, box) - 8:
             return size, way[1]
@@ -362,8 +378,8 @@ def _draw_filler_panel(grid: Grid, box: Box, waiting: list[Filler], colour: str)
     filler, (size, broken) = found
     waiting.remove(filler)
     waiting.append(filler)
-    x, width = grid.x(box.column), grid.span(box.columns)
-    y, height = grid.y(box.row) + 0.6 * grid.pitch, _compute_panel_height(grid, box)
+    x, width = grid.get_column_left(box.column), grid.get_span_width(box.columns)
+    y, height = grid.get_row_top(box.row) + 0.6 * grid.pitch, _compute_panel_height(grid, box)
     yield {"kind": "panel", "x": x, "y": y, "w": width, "h": height, "colour": colour}
     top = y + max(4, (height - 19 - len(broken) * size * 1.5) / 2)
     yield _build_text_element(x + 10, top, width - 20, [filler.title], 12, bold=True, colour=colour, align="center")

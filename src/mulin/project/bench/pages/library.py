@@ -130,24 +130,26 @@ def bench_library(books: int, residents: int) -> Iterator[Figure]:
         desk.send_request("/desk/lend/", {"code": reader.card.number})
         lines.append(desk.location)
 
-    def get(browser: Browser, path: str) -> Callable[[], bytes]:
+    def build_page_request(browser: Browser, path: str) -> Callable[[], bytes]:
         return lambda: browser.send_request(path)
 
-    def scan(path: str, code: str) -> Callable[[], bytes]:
-        def act() -> bytes:
+    def build_scan_request(path: str, code: str) -> Callable[[], bytes]:
+        def submit_barcode() -> bytes:
             desk.cookies.pop("messages", None)  # as the page that follows would have shown them
             return desk.send_request(path, {"code": code})
 
-        return act
+        return submit_barcode
 
-    yield from _bench_requests("find", [get(Browser(), f"/borrow/?q={quote(copy.item.title[:4])}") for copy in copies])
     yield from _bench_requests(
-        "find_common", [get(Browser(), f"/borrow/?q={quote(sign)}") for sign in TITLE_CHARACTERS]
+        "find", [build_page_request(Browser(), f"/borrow/?q={quote(copy.item.title[:4])}") for copy in copies]
     )
     yield from _bench_requests(
-        "loan", [scan(lines[turn % len(lines)], copy.barcode) for turn, copy in enumerate(copies)]
+        "find_common", [build_page_request(Browser(), f"/borrow/?q={quote(sign)}") for sign in TITLE_CHARACTERS]
+    )
+    yield from _bench_requests(
+        "loan", [build_scan_request(lines[turn % len(lines)], copy.barcode) for turn, copy in enumerate(copies)]
     )
     if Loan.objects.filter(copy__in=copies, state=Loan.State.OUT).count() != len(copies):
         raise Missing("有的书没有借出去")
-    yield from _bench_requests("line_page", [get(desk, line) for line in lines])
-    yield from _bench_requests("return", [scan("/desk/lend/", copy.barcode) for copy in copies])
+    yield from _bench_requests("line_page", [build_page_request(desk, line) for line in lines])
+    yield from _bench_requests("return", [build_scan_request("/desk/lend/", copy.barcode) for copy in copies])

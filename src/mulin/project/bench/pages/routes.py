@@ -183,7 +183,7 @@ def _build_rotating_matter_route(name: str, browser: Browser, url: str, numbers:
 def _build_intake_route(browser: Browser, gh: Place, day: str) -> BenchmarkedPage:
     doors = cycle(list(Place.objects.filter(path__startswith=gh.path, kind="door").order_by("pk")[:50]))
 
-    def line() -> dict[str, str]:
+    def build_intake_form_data() -> dict[str, str]:
         door = next(doors)
         building, code = door.path.strip("/").split("/")[-2:]
         return {
@@ -199,8 +199,10 @@ def _build_intake_route(browser: Browser, gh: Place, day: str) -> BenchmarkedPag
     path = reverse("voice:intake")
     return BenchmarkedPage(
         "intake_post",
-        lambda: browser.send_request(path, line()),
-        lambda: baseline_views.call_bare_view(baseline_views.build_bare_intake_view(gh), path, line()),
+        lambda: browser.send_request(path, build_intake_form_data()),
+        lambda: baseline_views.call_bare_view(
+            baseline_views.build_bare_intake_view(gh), path, build_intake_form_data()
+        ),
         most_ratio=None,
     )
 

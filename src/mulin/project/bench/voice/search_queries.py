@@ -36,7 +36,7 @@ def generate_search_queries(texts: Sequence[str], each: int, seed: int = 1) -> l
     dice = random.Random(f"questions {seed}")  # noqa: S311 - a made-up question
     found = [SearchQuery("one", sign) for sign in FREQUENT]
 
-    def piece(least: int, most: int) -> str:
+    def pick_random_substring(least: int, most: int) -> str:
         while True:
             text, length = normal(dice.choice(texts)), dice.randint(least, most)
             start = dice.randrange(max(1, len(text) - length))
@@ -45,9 +45,11 @@ def generate_search_queries(texts: Sequence[str], each: int, seed: int = 1) -> l
                 return part
 
     for sort, (least, most) in LENGTHS.items():
-        found += [SearchQuery(sort, piece(least, most)) for _ in range(each)]
-    found += [SearchQuery("several", f"{piece(1, 3)} {piece(1, 3)}") for _ in range(each)]
-    found += [SearchQuery("absent", piece(2, 3) + piece(1, 2)) for _ in range(each)]
+        found += [SearchQuery(sort, pick_random_substring(least, most)) for _ in range(each)]
+    found += [
+        SearchQuery("several", f"{pick_random_substring(1, 3)} {pick_random_substring(1, 3)}") for _ in range(each)
+    ]
+    found += [SearchQuery("absent", pick_random_substring(2, 3) + pick_random_substring(1, 2)) for _ in range(each)]
     return found
 
 

@@ -182,7 +182,7 @@ def show_district_overview(request: Request) -> HttpResponse:
     require_district_access(request.viewer)
     now, streets = timezone.now(), list(list_active_streets(request.viewer))
     span = next((span for span in SPANS if str(span) == request.GET.get("span")), PAGE_SPAN)
-    period, least = Period.ending_now(now, span), get_minimum_sample_on(to_local_date(now))
+    period, least = Period.ending_this_month(now, span), get_minimum_sample_on(to_local_date(now))
     totals = sum_street_figures(streets, [month.text for month in period.months], now)
     if file := build_spreadsheet_response(
         request, TITLE, lambda: _build_overview_export(totals, period), discloses=NOBODY
@@ -193,7 +193,7 @@ def show_district_overview(request: Request) -> HttpResponse:
     total = _build_figure_cells(totals.counts if len(totals.lacking) < len(streets) else None, least)
     month, figures = combine_distance_indicators(streets)
     alarms = gate.filter_visible(Alarm.objects.filter(acknowledged_at=None), request.viewer, "list")
-    year = Period.ending_now(now, TREND_MONTHS)
+    year = Period.ending_this_month(now, TREND_MONTHS)
     categories = [
         (name or UNKNOWN, _build_figure_cells(counts, least))
         for name, counts in sorted(totals.categories.items(), key=lambda one: (-one[1]["opened"], one[0]))

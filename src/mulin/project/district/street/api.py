@@ -99,7 +99,7 @@ def serve_register_history(given: Mapping[str, Any], now: datetime) -> ApiResult
 )
 def serve_case_figures(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return case counts by month and category, as numerators and denominators, however small."""
-    period = Period.ending_now(_parse_month_parameter(given, "last", now).start, given["months"])
+    period = Period.ending_this_month(_parse_month_parameter(given, "last", now).start, given["months"])
     return ApiResult(counting.count_case_figures(period, now))
 
 

@@ -52,9 +52,9 @@ Method = Callable[..., HttpResponse]
 def open311_view(*, post: bool = False) -> Callable[[Method], Method]:
     """Decorate a public, cookieless Open311 view, returning its errors in the requested format."""
 
-    def wrap(view: Method) -> Method:
+    def decorate_view(view: Method) -> Method:
         @wraps(view)
-        def guarded(request: Request, *, form: str = "", **given: Any) -> HttpResponse:
+        def serve_with_error_handling(request: Request, *, form: str = "", **given: Any) -> HttpResponse:
             named = {}
             for name, value in given.items():
                 named[name] = value
@@ -79,9 +79,9 @@ def open311_view(*, post: bool = False) -> Callable[[Method], Method]:
                 response["Access-Control-Allow-Origin"] = "*"
             return response
 
-        return declare_page_access(everybody=True, post=post, program=True)(guarded)
+        return declare_page_access(everybody=True, post=post, program=True)(serve_with_error_handling)
 
-    return wrap
+    return decorate_view
 
 
 def _require_street() -> Place:
