@@ -4,4 +4,4 @@ from mulin import former
 
 __version__ = "0.3.0.dev0"
 
-former.install()
+former.install_import_hook()

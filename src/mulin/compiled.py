@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import Any
 
 
-def _folder() -> Path:
+def _get_private_cache_folder() -> Path:
     """Return the cache folder for compiled libraries; only this user may write to it, as code is loaded from it."""
     root = os.environ.get("MULIN_CACHE") or os.environ.get("XDG_CACHE_HOME") or str(Path.home() / ".cache")
     folder = Path(root) / "mulin"
@@ -52,13 +52,13 @@ def compile_c_library(source: Path, target: Path) -> bool:
 
 
 @cache
-def load(source: Path) -> Any | None:
+def load_c_library(source: Path) -> Any | None:
     """Load a C file's library, building it if needed; None if that is impossible or `MULIN_KERNEL=0`."""
     if os.environ.get("MULIN_KERNEL") == "0" or os.name != "posix":
         return None
     shipped = source.with_name(compute_library_name(source))
     try:
-        target = shipped if shipped.exists() else _folder() / shipped.name
+        target = shipped if shipped.exists() else _get_private_cache_folder() / shipped.name
         there = target.exists() or (os.environ.get("MULIN_MODE") != "production" and compile_c_library(source, target))
         return ctypes.CDLL(str(target)) if there else None
     except (OSError, RuntimeError):

@@ -21,7 +21,7 @@ MODULES: dict[str, str] = {f"mulin.{old}": f"mulin.{new}" for old, new in _TABLE
 NAMES: dict[str, dict[str, str]] = {f"mulin.{module}": names for module, names in _TABLES["names"].items()}
 
 
-def _return_rows(make: Callable[..., Iterable[Any]]) -> Callable[..., list[Any]]:
+def _wrap_queryset_as_list(make: Callable[..., Iterable[Any]]) -> Callable[..., list[Any]]:
     """Wrap a function that builds a queryset so that it returns the rows."""
     return wraps(make)(lambda *values, **shape: list(make(*values, **shape)))
 
@@ -33,7 +33,7 @@ def _find_first_row(model: Any, *joins: str, **lookup: Any) -> Any:
 # Modules that are gone, and what stands in for the names that ARCHITECTURE.md taught.
 REMOVED: dict[str, dict[str, object]] = {
     "mulin.core.frozen": {"replace": dataclasses.replace},
-    "mulin.core.prepared": {"prepared": _return_rows, "first": _find_first_row},
+    "mulin.core.prepared": {"prepared": _wrap_queryset_as_list, "first": _find_first_row},
 }
 
 
@@ -100,6 +100,6 @@ class FormerPaths(MetaPathFinder, Loader):
         sys.modules[path] = import_module(MODULES[path])
 
 
-def install() -> None:
+def install_import_hook() -> None:
     """Install the import hook first in `sys.meta_path`, or a renamed package's modules would load twice."""
     sys.meta_path.insert(0, FormerPaths())

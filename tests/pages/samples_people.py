@@ -9,7 +9,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.people.actions import add_person, create_delegation, merge_people, record_consent, record_departure
 from mulin.core.people.actions.mark_kinds import propose_mark_kind
 from mulin.core.people.actions.marks import add_resident_mark
-from mulin.core.people.actions.personal_details import set_identity_number, update_particulars
+from mulin.core.people.actions.personal_details import set_identity_number, update_personal_details
 from mulin.core.people.data_handovers import log_data_handover
 from mulin.core.people.guests import get_or_create_guest
 from mulin.core.people.models import Mark, MarkKind, Person, Vacancy
@@ -97,7 +97,7 @@ def marked() -> dict[str, Any]:
         person = add_person(name="戚桂英", place=Person.objects.get(name="王桂芳").place, **how)
         set_identity_number(person=person, number="990101193503080124", **how)
         values = {"relation": "mother", "ethnicity": "汉族", "hukou_kind": "rural", "hukou_address": "桂花村六组十二号"}
-        update_particulars(person=person, values=values, **how)
+        update_personal_details(person=person, values=values, **how)
         add_resident_mark(person=person, kind="dibao", by=SYSTEM, now=NOON - timedelta(days=365))
         add_resident_mark(person=person, kind="disabled", value="二级", **how)
         log_data_handover(

@@ -21,7 +21,7 @@ from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.apps.voice.models import CallRequest, Commitment, Learnt, Route, Sheet
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login
-from mulin.core.access.viewers import SLIPS, build_login_viewer
+from mulin.core.access.viewers import RECEIPTS_SESSION_KEY, build_login_viewer
 from mulin.core.gate import Grant
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
@@ -191,7 +191,7 @@ def as_office(client: Client) -> None:
 
 def with_slip(which: str, client: Client) -> None:
     session = client.session
-    session[SLIPS] = [NUMBERS[which]]
+    session[RECEIPTS_SESSION_KEY] = [NUMBERS[which]]
     session.save()
     client.cookies["session"] = session.session_key
 

@@ -20,7 +20,7 @@ from mulin.core.people import queries
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
 from mulin.core.records.search import build_column_search_filter, contains_all_search_words
-from mulin.portal.search import FEW, ROWS
+from mulin.portal.search import RESULTS_PER_PAGE, RESULTS_PER_SECTION
 from tests import world
 from tests.browsers import signed_in
 
@@ -88,14 +88,14 @@ def test_matters_voices_and_people_with_the_words_marked(town: world.World, work
 
 
 def test_a_kind_has_pages_of_its_own_and_nothing_twice(town: world.World, worker: Client) -> None:
-    said = [say(town, f"第{turn}次说井盖").thread.number for turn in range(ROWS + 3)]
+    said = [say(town, f"第{turn}次说井盖").thread.number for turn in range(RESULTS_PER_PAGE + 3)]
     few = look(worker, "井盖")
-    assert len(re.findall(r"<mark>井盖</mark>", few)) == FEW
+    assert len(re.findall(r"<mark>井盖</mark>", few)) == RESULTS_PER_SECTION
     assert "kind=voices" in few
     first, second = look(worker, "井盖", kind="voices"), look(worker, "井盖", kind="voices", page=2)
     numbers = [re.findall(r"/desk/voice/([^/]+)/", page) for page in (first, second)]
     assert numbers[0] + numbers[1] == said[::-1]
-    assert len(numbers[0]) == ROWS
+    assert len(numbers[0]) == RESULTS_PER_PAGE
     assert "page=2" in first
     assert "page=3" not in second
     for odd in ("0", "-1", "x", "²", "99999", ""):
@@ -189,7 +189,7 @@ def test_errands_and_who_comes_are_found_by_word_and_telephone(town: world.World
     there = {"place_path": town.gh.path, "source": "走访", "starts_on": date(2020, 1, 1)}
     hall = Facility.objects.create(name="便民中心", need="office", lat_e7=0, lon_e7=0, **there)
     Errand.objects.create(facility=hall, name="办居住证", papers="身份证\n租房合同")
-    for turn in range(ROWS + 1):
+    for turn in range(RESULTS_PER_PAGE + 1):
         HomeService.objects.create(name=f"理发{turn}号", does="上门理发", phone=f"0571-8800 12{turn:02}", **there)
     HomeService.objects.create(name="理发关门了", does="上门理发", ends_on=date(2020, 2, 1), **there)
     far = Facility.objects.create(

@@ -17,7 +17,7 @@ from django.utils import timezone
 from mulin.apps.voice.actions import intake, matters, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.access.backend import LoginBackend
-from mulin.core.access.viewers import SLIPS, build_login_viewer
+from mulin.core.access.viewers import RECEIPTS_SESSION_KEY, build_login_viewer
 from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import PageAccess
 from tests.browsers import signed_in
@@ -226,7 +226,7 @@ def test_post_without_a_token_is_refused(world: World, numbers: dict[str, str]) 
 def test_a_slip_opens_only_its_own_voice(world: World, numbers: dict[str, str]) -> None:
     client = Client()
     session = client.session
-    session[SLIPS] = [numbers["waiting"]]
+    session[RECEIPTS_SESSION_KEY] = [numbers["waiting"]]
     session.save()
     assert CANARY in client.get(f"/slip/{numbers['waiting']}/").content.decode()
     assert client.get(f"/slip/{numbers['running']}/").status_code == 404

@@ -160,7 +160,7 @@ def test_a_photo_is_stored_anew_under_a_name_of_ours(
     assert b"<script" not in stored
     assert b"PK\x03\x04" not in stored
     with Image.open(io.BytesIO(stored)) as again:
-        assert (again.format, dict(again.getexif()), max(again.size) <= attachments.EDGE) == ("JPEG", {}, True)
+        assert (again.format, dict(again.getexif()), max(again.size) <= attachments.MAX_LONG_EDGE) == ("JPEG", {}, True)
     answer = unit.get(f"/photo/{kept.uuid}/")
     assert answer["Content-Type"] == "image/jpeg"
     assert answer["X-Content-Type-Options"] == "nosniff"

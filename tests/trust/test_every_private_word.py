@@ -32,7 +32,7 @@ from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
 from mulin.core import gate
 from mulin.core.access import actions as access
 from mulin.core.access.backend import LoginBackend
-from mulin.core.access.viewers import SLIPS, build_login_viewer
+from mulin.core.access.viewers import RECEIPTS_SESSION_KEY, build_login_viewer
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group
 from mulin.core.people import personal_data
@@ -167,7 +167,7 @@ def _by_card(name: str) -> Client:
 def _with_slip(number: str) -> Client:
     client = Client()
     session = client.session
-    session[SLIPS] = [number]
+    session[RECEIPTS_SESSION_KEY] = [number]
     session.save()
     return client
 

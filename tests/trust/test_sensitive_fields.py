@@ -24,7 +24,7 @@ from mulin.core.access.models import Look
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions
 from mulin.core.people.actions.marks import delete_resident_mark
-from mulin.core.people.actions.personal_details import remove_identity_number, update_particulars
+from mulin.core.people.actions.personal_details import remove_identity_number, update_personal_details
 from mulin.core.people.data_handovers import log_data_handover
 from mulin.core.people.models import IdentityNumber, Mark, Person
 from mulin.engines import typeset
@@ -71,7 +71,7 @@ def list_addresses(*keys: object) -> Iterator[str]:
 def test_no_wrong_role_reads_a_mark_or_a_number(monkeypatch: pytest.MonkeyPatch) -> None:
     world, now = worlds.build(), timezone.now()
     roll = build_roll(world)
-    wu = update_particulars(person=roll["wu"], values={"ethnicity": ETHNICITY}, by=SYSTEM, now=now)
+    wu = update_personal_details(person=roll["wu"], values={"ethnicity": ETHNICITY}, by=SYSTEM, now=now)
     number, mark = roll.numbers["wu"], wu.marks.get(kind="disabled")
     Mark.objects.filter(pk=mark.pk).update(value=DETAIL, check_due_on=now.date() - timedelta(days=1))
     log_data_handover([wu], recipient="区残联", purpose=HANDED, columns=["姓名"], viewer=world.worker, now=now)

@@ -37,7 +37,7 @@ from mulin.core.workbench import (
 )
 
 TITLE = gettext_lazy("到期档案")
-FIRST = 50
+MAX_PREVIEW_ROWS = 50
 
 
 class DisposalReasonForm(forms.Form):
@@ -128,7 +128,7 @@ def show_archive_class(request: Request, name: str) -> HttpResponse:
             "kept": kept,
             "period": retention.RetentionPeriod(kept, retention.find_retention_rule(name, on=to_local_date(now))),
             "count": count,
-            "first": sorted({archive_disposal.get_archive_label(row) for row in due[:FIRST]}),
+            "first": sorted({archive_disposal.get_archive_label(row) for row in due[:MAX_PREVIEW_ROWS]}),
         },
     )
     rest = (

@@ -28,7 +28,7 @@ from mulin.apps.election.models import Election
 from mulin.apps.election.queries import public as elections
 from mulin.apps.surveys.models import Survey
 from mulin.core import gate
-from mulin.core.exports.calendar_feed import PAST, FeedEvent
+from mulin.core.exports.calendar_feed import PAST_EVENTS_PERIOD, FeedEvent
 from mulin.core.exports.calendar_feed import serve_calendar_feed as serve_feed
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.meetings.models import Meeting
@@ -42,7 +42,7 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.portal.page_cache import cache_public_page, get_cached_rows
 from mulin.portal.preferences import allow_public_caching
 
-FIRST, LAST = date(2000, 1, 1), date(2100, 12, 1)
+EARLIEST_MONTH, LATEST_MONTH = date(2000, 1, 1), date(2100, 12, 1)
 A_DAY, SOON = timedelta(days=1), timedelta(days=60)
 FEW, GOING_ON = 5, timedelta(hours=2)  # a meeting that began may still be joined
 CALLED_OFF_STATES = frozenset({Meeting.State.CANCELLED, Meeting.State.INQUORATE})
@@ -179,7 +179,7 @@ def _parse_month_or_current(text: str, today: date) -> date:
         asked = date.fromisoformat(f"{text}-01")
     except ValueError:
         return today.replace(day=1)
-    return min(max(asked, FIRST), LAST)
+    return min(max(asked, EARLIEST_MONTH), LATEST_MONTH)
 
 
 def _find_requested_place(request: Request, places: list[Place]) -> Place | None:
@@ -242,11 +242,11 @@ def serve_calendar_feed(request: Request) -> HttpResponse:
     place = _find_requested_place(request, list(list_communities()))
     if asked and place is None:
         raise Http404
-    home, within, since = place or find_subdistrict(), place.path if place else "", now - PAST
+    home, within, since = place or find_subdistrict(), place.path if place else "", now - PAST_EVENTS_PERIOD
     events = [
         *meetings.list_feed_events(since, within=within),
         *map(_build_survey_event, _list_surveys_closing_between(ANONYMOUS, to_local_date(since), date.max, within)),
-        *map(_build_election_event, elections.list_elections_between(since, start_of_day(LAST), within)),
+        *map(_build_election_event, elections.list_elections_between(since, start_of_day(LATEST_MONTH), within)),
         *culture_calendar.list_feed_events(since, within=within),
     ]
     switches = get_feature_switches()

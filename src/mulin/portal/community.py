@@ -54,7 +54,7 @@ from mulin.portal.home_outcomes import count_recent_verdicts, list_success_stori
 from mulin.portal.page_cache import cache_public_page, get_cached_rows
 from mulin.portal.public_pages import describe_thread_kind, get_thread_link
 
-FEW, RUNNING, FRESH = 5, 3, timedelta(days=120)
+MAX_SECTION_ROWS, MAX_RUNNING_MATTERS, MAX_NEWS_AGE = 5, 3, timedelta(days=120)
 CONTACT_GROUP_KINDS = (GroupKind.COMMITTEE, GroupKind.PROPERTY, GroupKind.BRANCH, GroupKind.UNIT)
 NEWS_THREAD_KINDS = (
     "resolution",
@@ -88,7 +88,7 @@ def _list_groups_with_phones(path: str, today: date) -> QuerySet[Group, Any]:
 
 
 def _list_place_contacts(path: str) -> QuerySet[Contact]:
-    return Contact.objects.filter(place_path=path, ends_on=None).order_by("role", "pk")[:FEW]
+    return Contact.objects.filter(place_path=path, ends_on=None).order_by("role", "pk")[:MAX_SECTION_ROWS]
 
 
 def list_public_phone_contacts(path: str, today: date) -> list[PhoneContact]:
@@ -119,20 +119,20 @@ def _list_compounds_and_hamlets(path: str) -> QuerySet[Place]:
 
 def _list_running_matters(now: datetime, *, within: str) -> QuerySet[Matter, tuple[object, ...]]:
     rows = list_visible_matters(ANONYMOUS, MatterFilters(state="running", place_path=within), now=now)
-    return slice_by_primary_keys(rows, 0, RUNNING).values_list(*ROW_FIELDS)
+    return slice_by_primary_keys(rows, 0, MAX_RUNNING_MATTERS).values_list(*ROW_FIELDS)
 
 
 def _list_news_threads(since: datetime, *, within: str) -> QuerySet[Thread]:
     rows = Thread.objects.filter(
         public=True, kind__in=NEWS_THREAD_KINDS, place_path__below=within, changed_at__gte=since
     )
-    return rows.order_by("-changed_at")[:FEW]
+    return rows.order_by("-changed_at")[:MAX_SECTION_ROWS]
 
 
 def list_latest_articles(now: datetime, *, within: str) -> QuerySet[Article]:
     """List the latest published articles for a place's residents."""
     rows = list_published_articles(within, now, above=True).select_related(None).select_related("thread")
-    return rows.only("kind", "title", "title_en", "publish_at", "thread__number")[:FEW]
+    return rows.only("kind", "title", "title_en", "publish_at", "thread__number")[:MAX_SECTION_ROWS]
 
 
 def _query_latest_issue(*, within: str) -> QuerySet[Issue]:
@@ -172,7 +172,7 @@ def _render_shared_parts(place: CommunitySummary | None, now: datetime, *, own_p
         "unjudged": count_closed_by_outcome(Q(place_path__below=within)).get(Outcome.UNJUDGED, 0),
         "recent": count_recent_verdicts(within, now=now),
         "happenings": list_upcoming_events(now, within=within, above=not own_page),
-        "latest": list_latest_publications(now, within=within)[:FEW],
+        "latest": list_latest_publications(now, within=within)[:MAX_SECTION_ROWS],
         "running": build_matter_rows(_list_running_matters(now, within=within), now=now),
         "now": now,
         "english": is_english_active(),
@@ -217,7 +217,7 @@ def show_community_home(request: Request, code: str) -> HttpResponse:
         "holders": list_elected_officers(place.path, to_local_date(now)),
         "news": [
             (row, get_thread_link(row), describe_thread_kind(row))
-            for row in _list_news_threads(now - FRESH, within=place.path)
+            for row in _list_news_threads(now - MAX_NEWS_AGE, within=place.path)
             if get_thread_link(row)
         ],
     }

@@ -57,7 +57,7 @@ STATIC_SITEMAP_PAGES = (
     "register",
     "privacy",
 )
-MOST, NEW = 5_000, 40
+MAX_SITEMAP_THREADS, MAX_FEED_ENTRIES = 5_000, 40
 AN_HOUR, A_DAY = 3600, 86400
 NOT_INDEXED = ("/api/", "/open311/", "/matters/", "/t/", "/photo/", "/post/", "/search/")
 
@@ -92,7 +92,9 @@ def serve_sitemap(request: Request) -> HttpResponse:
         (reverse(name), None) for name in STATIC_SITEMAP_PAGES if get_feature_switches().is_enabled_for(name, ANONYMOUS)
     ]
     pages += [(reverse("community", args=[place.code]), None) for place in list_communities()]
-    pages += [(get_thread_link(thread), thread.changed_at) for thread in _list_indexable_threads()[:MOST]]
+    pages += [
+        (get_thread_link(thread), thread.changed_at) for thread in _list_indexable_threads()[:MAX_SITEMAP_THREADS]
+    ]
     urls = [(request.build_absolute_uri(path), changed) for path, changed in pages if path]
     return allow_public_caching(
         render(request, "portal/sitemap.xml", {"urls": urls}, content_type="application/xml"), AN_HOUR
@@ -109,7 +111,7 @@ def serve_news_feed(request: Request) -> HttpResponse:
     rows = list(
         _list_indexable_threads(asked).only(
             "number", "kind", "title", "public", "place_path", "opened_at", "changed_at"
-        )[:NEW]
+        )[:MAX_FEED_ENTRIES]
     )
     rows = [row for row in rows if get_thread_link(row)]
     name = home.title if home else _("睦邻")

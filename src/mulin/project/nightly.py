@@ -25,8 +25,8 @@ VERIFY = "verify"
 STAGGER_MINUTES = 7  # minutes between one street and the next; it shares no factor with 60
 SCHEDULE = (
     (time(1, 0), retention_job.NAME),
-    (time(1, 30), classifier_training.NAME),
-    (time(2, 0), topics.NAME),
+    (time(1, 30), classifier_training.JOB_NAME),
+    (time(2, 0), topics.JOB_NAME),
     (time(2, 30), compute.JOB),
     (time(3, 0), VERIFY),
 )

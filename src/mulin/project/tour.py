@@ -40,7 +40,7 @@ EVENT_TYPE_BY_STEP = {
     "reply": "replied",
 }
 # the word an administrator might like to soften, in the first promise of the story
-WORD, OTHER, WORD_EN, OTHER_EN = "焊上", "绑好", "weld", "tie up"
+ORIGINAL_WORD, FORGED_WORD, ORIGINAL_WORD_EN, FORGED_WORD_EN = "焊上", "绑好", "weld", "tie up"
 
 
 @dataclass(frozen=True)
@@ -151,7 +151,7 @@ def _build_tour_context(request: Request, tampering: TamperingResult | None) -> 
         "tampering": tampering,
         "council": build_council_scene(),
         "sheet": build_form_scene(),
-        "words": (WORD, OTHER, WORD_EN, OTHER_EN),
+        "words": (ORIGINAL_WORD, FORGED_WORD, ORIGINAL_WORD_EN, FORGED_WORD_EN),
     }
 
 
@@ -170,5 +170,5 @@ def show_tampering_demo(request: Request) -> HttpResponse:
         return redirect("tour")
     get_built_demo_or_404()
     number, _secret = get_story_receipt(get_tour_story().key)
-    tampering = simulate_tampering(number, verb="promised", field="what", word=WORD, other=OTHER)
+    tampering = simulate_tampering(number, verb="promised", field="what", word=ORIGINAL_WORD, other=FORGED_WORD)
     return render(request, "project/tour.html", _build_tour_context(request, tampering))

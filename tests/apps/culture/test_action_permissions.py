@@ -152,7 +152,7 @@ def test_planning_an_activity(s: Scene) -> None:
         lottery.change_place_counts: RUNNERS,
         lottery.record_draw_posted: RUNNERS,
         sign_up_deadline.change_sign_up_deadline: RUNNERS,
-        waiting_list_offers.record_offer_told: RUNNERS,
+        waiting_list_offers.record_offer_notified: RUNNERS,
     }
 )
 def test_places_of_a_course(s: Scene) -> None:
@@ -178,7 +178,7 @@ def test_places_of_a_course(s: Scene) -> None:
     do(lottery.record_draw_posted)
     (code,) = do(sign_ups.sign_up_parties, parties=[[wang]])
     do(lottery.change_place_counts, places=9, kept=1)
-    do(waiting_list_offers.record_offer_told, code=code)
+    do(waiting_list_offers.record_offer_notified, code=code)
     do(sign_ups.accept_offered_place, code=code)
 
 

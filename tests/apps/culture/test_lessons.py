@@ -19,7 +19,7 @@ from mulin.apps.culture import ffmpeg, recording_storage
 from mulin.apps.culture.actions import lessons, recording_uploads
 from mulin.apps.culture.models import Lesson, Upload
 from mulin.apps.culture.rules import captions, recordings
-from mulin.apps.culture.views.lessons import SLICE
+from mulin.apps.culture.views.lessons import RANGE_BYTES
 from mulin.core.jobs.running import run_next_job
 from mulin.core.people.actions.consents import withdraw_consent
 from mulin.core.records import checks, tasks
@@ -126,7 +126,10 @@ def test_without_a_proxy_there_is_text_and_sound_in_slices(
     assert reader.get(f"{page}film/").status_code == 404
     assert reader.get(f"{page}print/").content.startswith(b"%PDF")
     first = reader.get(f"{page}sound/", headers={"Range": "bytes=5-"})
-    assert (first.content, first["Content-Range"]) == (MP3[5 : 5 + SLICE], f"bytes 5-{4 + SLICE}/{len(MP3)}")
+    assert (first.content, first["Content-Range"]) == (
+        MP3[5 : 5 + RANGE_BYTES],
+        f"bytes 5-{4 + RANGE_BYTES}/{len(MP3)}",
+    )
     assert reader.get(f"{page}sound/", headers={"Range": "bytes=999999-"}).status_code == 416
     for _turn in range(2):
         slow = reader.get(f"{page}sound/")

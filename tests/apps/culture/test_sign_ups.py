@@ -106,7 +106,7 @@ def test_one_too_many_are_drawn_after_midnight_and_the_result_is_posted_that_day
 
 def tell_offered(course: Activity, now: str) -> None:
     for code in set(course.sign_ups.filter(state="offered").values_list("code", flat=True)):
-        waiting_list_offers.record_offer_told(code=code, **on(course, now))
+        waiting_list_offers.record_offer_notified(code=code, **on(course, now))
 
 
 def test_free_places_are_offered_for_a_working_day_to_as_many_parties_as_fit(world: World) -> None:

@@ -16,7 +16,7 @@ from mulin.apps.deliberation.models import Resolution
 from mulin.apps.voice.actions import unit_actions
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.models import Commitment, Matter
-from mulin.core.access.viewers import SLIPS
+from mulin.core.access.viewers import RECEIPTS_SESSION_KEY
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.models import AgendaItem, Meeting
@@ -147,7 +147,7 @@ def test_her_slip_shows_the_call_and_the_posting(story: Story, client: Client) -
         return [words for words in ("三楼东厅", "正在公示") if words in page]
 
     session = client.session
-    session[SLIPS] = [story.matter]
+    session[RECEIPTS_SESSION_KEY] = [story.matter]
     session.save()
     how: dict[str, Any] = {"number": tasks(story.keeper)["meetings.call"].key, "by": SYSTEM, "now": timezone.now()}
     meetings.call_meeting(starts_at=how["now"] + timedelta(days=9), room="三楼东厅", **how)

@@ -10,7 +10,7 @@ import pytest
 
 from mulin.apps.election.rules import ballots, fold, preparation, voting
 from mulin.apps.election.rules.defaults import SHIPPED
-from mulin.apps.election.rules.state import ElectionState, Pile
+from mulin.apps.election.rules.state import ElectionState, TableGroupTotals
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 from mulin.engines import tally
@@ -101,7 +101,9 @@ def tables(state: ElectionState, *sizes: int | None) -> ElectionState:
 
 def pile(state: ElectionState, papers, numbers=(1,)) -> dict:
     readings = [tally.Reading(one) if isinstance(one, str) else one for one in papers]
-    return voting.serialize_pile(Pile(numbers, tally.count(state.running.ballot, state.rules.counting, readings)))
+    return voting.serialize_table_group_totals(
+        TableGroupTotals(numbers, tally.count(state.running.ballot, state.rules.counting, readings))
+    )
 
 
 def announce(state: ElectionState, papers, written=()) -> ElectionState:

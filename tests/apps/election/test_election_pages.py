@@ -14,7 +14,7 @@ from mulin.apps.election.actions import ballot_boxes, candidates, counting, resu
 from mulin.apps.election.models import Sheet
 from mulin.apps.election.paper import notices, voting
 from mulin.apps.election.paper.page_layout import ElectionLetterhead
-from mulin.apps.election.views.paper import PRIVATE, PUBLIC
+from mulin.apps.election.views.paper import PUBLIC_PRINTOUTS, STAFF_PRINTOUTS
 from mulin.core.access.models import Look
 from mulin.core.records import fragment_cache
 from mulin.engines import typeset
@@ -85,7 +85,7 @@ def test_the_notices_of_seven_candidates_and_two_votes_take_one_page_each(hall):
     frame = ElectionLetterhead(
         hall.vote(FOUR_WIN).vote(["o-"] * 41).conclude().file, "https://example.org/", "", hall.today, ""
     )
-    assert {typeset.sheet(kind, make(frame)).pages for kind, make in PUBLIC.values()} == {1}
+    assert {typeset.sheet(kind, make(frame)).pages for kind, make in PUBLIC_PRINTOUTS.values()} == {1}
 
 
 @pytest.mark.once
@@ -182,7 +182,7 @@ def test_every_paper_can_be_made_and_only_private_ones_name_voters(counting_town
         frame = ElectionLetterhead(
             counting_town.file, "https://example.org/e/", "https://example.org/count/", counting_town.today, ""
         )
-        made = {name: repr(make(frame)) for name, (_kind, make) in (PUBLIC | PRIVATE).items()}
+        made = {name: repr(make(frame)) for name, (_kind, make) in (PUBLIC_PRINTOUTS | STAFF_PRINTOUTS).items()}
     assert [name for name, text in made.items() if "选民00" in text] == ["list", "proxies", "signing"]
     assert Client().get(reverse("election:notice", args=[counting_town.number, "list"])).status_code == 404
 

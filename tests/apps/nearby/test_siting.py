@@ -23,7 +23,7 @@ from mulin.apps.nearby.queries.siting_proof import (
     is_siting_proof_valid,
     pack_siting_proof,
 )
-from mulin.apps.nearby.rules.siting import AIMS, FAR, STEPS, WITHIN, SitingQuestion
+from mulin.apps.nearby.rules.siting import FAR, OBJECTIVES, STEPS, WITHIN, SitingQuestion
 from mulin.core.gate import ANONYMOUS
 from mulin.core.jobs.running import run_next_job
 from mulin.core.meetings.actions import create_meeting
@@ -67,7 +67,7 @@ def worked_out(world: World, asked: SitingQuestion) -> Study:
     return study
 
 
-@pytest.mark.parametrize("aim", AIMS)
+@pytest.mark.parametrize("aim", OBJECTIVES)
 @pytest.mark.parametrize("count", [1, 2])
 def test_no_other_choice_is_better_and_the_proof_says_so(aim: str, count: int) -> None:
     draw = np.random.default_rng(count)

@@ -54,7 +54,7 @@ def office(world: World) -> Client:
 
 def test_what_happened_is_counted(world: World, office: Client) -> None:
     found = counting.get_month_figures(MARCH, now=later(days=20))
-    counted = {what: found.get_count(what) for what in counting.KINDS}
+    counted = {what: found.get_count(what) for what in counting.FIGURE_TYPES}
     assert counted == {
         "heard": 4, "about": 3, "opened": 2, "promised": 1, "delivered": 1, "solved": 1, "not_solved": 0, "unjudged": 0,
         "reopened": 0, "late": 1, "raised": 0, "meetings": 0, "urged": 0, "watched": 0, "decided": 0,

@@ -26,7 +26,7 @@ STINK = ["垃圾站的臭味太大，天热开不了窗", "垃圾站臭味熏人
 
 
 def gather(now: datetime = NOON) -> None:
-    jobs.enqueue_job(topics.NAME, by=SYSTEM, now=now)
+    jobs.enqueue_job(topics.JOB_NAME, by=SYSTEM, now=now)
     job = run_next_job(lambda: now)
     assert job is not None
     job.refresh_from_db()

@@ -78,7 +78,7 @@ def test_a_reader_who_left_the_counter_gets_nothing_more(town: Town, desk: Desk,
     desk.scan("没这个人 9-999")
     desk.scan(book.barcode)
     desk.scan(card(town.world.wang))
-    monkeypatch.setattr(counter, "AT_THE_COUNTER", -DAY)
+    monkeypatch.setattr(counter, "READER_TOKEN_LIFETIME", -DAY)
     desk.scan(book.barcode)
     assert not out()
 

@@ -35,7 +35,7 @@ def _fresh() -> Iterator[None]:
 
 
 def learn(now: datetime = NOON) -> None:
-    jobs.enqueue_job(classifier_training.NAME, by=SYSTEM, now=now)
+    jobs.enqueue_job(classifier_training.JOB_NAME, by=SYSTEM, now=now)
     job = run_next_job(lambda: now)
     assert job is not None
     job.refresh_from_db()

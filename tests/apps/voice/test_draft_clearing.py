@@ -22,7 +22,7 @@ from mulin.apps.diary.actions import entries
 from mulin.apps.diary.actions.entries import DiaryInput
 from mulin.apps.voice.actions import paper_forms
 from mulin.apps.voice.models import Sheet
-from mulin.core.access.viewers import SLIPS
+from mulin.core.access.viewers import RECEIPTS_SESSION_KEY
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.models import Meeting
@@ -86,7 +86,7 @@ def judge(world: World) -> Typing:
     number = delivered(world)
     client = Client()
     session = client.session
-    session[SLIPS] = [number]
+    session[RECEIPTS_SESSION_KEY] = [number]
     session.save()
     return Typing(client, f"/slip/{number}/", {"solved": "yes", "heard": "yes", "satisfied": "5"})
 

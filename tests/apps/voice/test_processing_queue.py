@@ -7,7 +7,7 @@ from django.utils import timezone
 
 from mulin.apps.voice.actions import intake, location, unit_actions
 from mulin.apps.voice.models import Commitment, Matter
-from mulin.core.access.viewers import SLIPS
+from mulin.core.access.viewers import RECEIPTS_SESSION_KEY
 from tests.browsers import signed_in
 from tests.project.homes import settle
 from tests.world import build, later, photo
@@ -76,7 +76,7 @@ def test_promise_and_result_stand_above_the_question(client) -> None:
         number=town.first, commitment=promise.uuid, text="装了声控灯", photos=shown, by=town.world.unit, now=now
     )
     session = client.session
-    session[SLIPS] = [town.first]
+    session[RECEIPTS_SESSION_KEY] = [town.first]
     session.save()
     above = client.get(f"/slip/{town.first}/").text.partition('id="judge"')[2].partition("这件事解决了吗")[0]
     assert above.index("换灯") < above.index("装了声控灯") < above.index("<img")

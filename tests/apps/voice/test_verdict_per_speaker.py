@@ -17,7 +17,7 @@ from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.apps.voice.models import Commitment, Matter, Round, Voice
 from mulin.apps.voice.queries import voices
 from mulin.core.access.models import Login
-from mulin.core.access.viewers import SLIPS
+from mulin.core.access.viewers import RECEIPTS_SESSION_KEY
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.actions import add_group_member
 from mulin.core.people.actions.merging import find_undoable_merge, merge_people, unmerge_people
@@ -70,9 +70,9 @@ def test_whoever_spoke_three_times_has_one_say_and_all_her_slips_show_it(world: 
         numbers[2],
     ]
     every = list(Voice.objects.order_by("pk"))
-    assert voices.find_keys_awaiting_evaluation(every) == {row.pk for row in every}
+    assert voices.find_voice_ids_awaiting_evaluation(every) == {row.pk for row in every}
     say(numbers[3], solved=True)
-    assert voices.find_keys_awaiting_evaluation(every) == {every[2].pk}
+    assert voices.find_voice_ids_awaiting_evaluation(every) == {every[2].pk}
     assert (the_matter().judged_count, the_matter().outcome) == (1, "")
     for number in (numbers[0], numbers[1], numbers[3]):
         own = voices.build_speaker_page(Voice.objects.get(thread__number=number), now=later(hours=31))
@@ -306,7 +306,7 @@ def test_what_the_page_thanks_her_for_is_her_own_answer(world: World) -> None:
     for number, solved in zip(numbers, ("yes", "no"), strict=True):
         client = Client()
         session = client.session
-        session[SLIPS] = [number]
+        session[RECEIPTS_SESSION_KEY] = [number]
         session.save()
         said = {"heard": "yes", "solved": solved, "satisfied": "4", "key": number}
         pages.append(client.post(f"/slip/{number}/judge/", said, follow=True).content.decode())
@@ -323,7 +323,7 @@ def test_her_card_leads_from_following_to_judging(world: World) -> None:
         username="person-wang", display_name="王桂芳", kind="resident", person=world.wang, created_at=later()
     )  # fmt: skip
     session = phone.session
-    session[SLIPS] = [number]
+    session[RECEIPTS_SESSION_KEY] = [number]
     session.save()
     page = phone.get(f"/slip/{number}/").content.decode()
     back = parse_qs(urlsplit(unescape(page.split('href="/card/')[1].split('"')[0])).query)["next"][0]

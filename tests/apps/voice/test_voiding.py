@@ -49,7 +49,7 @@ def test_it_keeps_its_number_and_is_in_no_list_and_no_figure(world: World) -> No
     heard = figures.find_quotable_figure("heard")
     assert heard
     assert heard.ask("BG/GH/", day, day) == 1
-    assert month.KINDS["heard"].rows(Month(day.year * 100 + day.month), NOON).count() == 1
+    assert month.FIGURE_TYPES["heard"].rows(Month(day.year * 100 + day.month), NOON).count() == 1
     assert compute_overview(world.clerk, span=1, now=later(minutes=6)).channels.total() == 1
     assert len(topics.cluster_recent_voices(later(minutes=6))[1]) == 1
     assert not search.filter_by_search(Voice.objects.all(), "voice", "狗叫")

@@ -310,7 +310,7 @@ def test_stepping_into_somebody_is_for_the_demo_only(client, worker, settings):
         actions.sign_in_as_demo_user(request, worker)
     settings.MULIN_MODE = "demo"
     actions.sign_in_as_demo_user(request, worker)
-    assert request.session[sessions.HOW] == sessions.DEMO
+    assert request.session[sessions.SIGN_IN_METHOD_KEY] == sessions.DEMO
 
 
 def test_a_session_says_the_day_before_that_it_will_end(client, worker, clock, settings):

@@ -12,7 +12,7 @@ from django.test import RequestFactory
 from mulin.core.access import sessions
 from mulin.core.access.capabilities import PERMISSIONS, ROLES
 from mulin.core.access.models import Login, RoleGrant, SecondFactor
-from mulin.core.access.viewers import SLIPS, ViewerMiddleware, build_login_viewer, get_viewer_by_ref
+from mulin.core.access.viewers import RECEIPTS_SESSION_KEY, ViewerMiddleware, build_login_viewer, get_viewer_by_ref
 from mulin.core.gate import ANONYMOUS, Grant, Viewer
 from tests.access.town import HOUR, LONG_AGO, NOW, TODAY, Town
 
@@ -129,7 +129,7 @@ def open_session(client, login: Login | None, how: str = sessions.PASSWORD, fact
     request.session, request.user = client.session, AnonymousUser()
     if login:
         sessions.start_session(request, Login.objects.get(pk=login.pk), how=how, factor=factor)
-    request.session[SLIPS] = ["slip"]
+    request.session[RECEIPTS_SESSION_KEY] = ["slip"]
     return request
 
 

@@ -122,7 +122,7 @@ KEEPER = "people.sensitive"
 
 @who_may(
     {
-        personal_details.update_particulars: EDITOR,
+        personal_details.update_personal_details: EDITOR,
         personal_details.set_identity_number: KEEPER,
         personal_details.remove_identity_number: KEEPER,
         marks.add_resident_mark: KEEPER,
@@ -140,8 +140,13 @@ KEEPER = "people.sensitive"
 def test_particulars_numbers_and_marks(s: Scene) -> None:
     do, wang, number = partial(s.do, by=s.worker), s.world.wang, "990101193503080124"
     s.party("herself", wang)
-    do(personal_details.update_particulars, person=wang, values={"sex": "female"})
-    do(personal_details.update_particulars, allowed=f"{EDITOR} and {KEEPER}", person=wang, values={"ethnicity": "汉族"})
+    do(personal_details.update_personal_details, person=wang, values={"sex": "female"})
+    do(
+        personal_details.update_personal_details,
+        allowed=f"{EDITOR} and {KEEPER}",
+        person=wang,
+        values={"ethnicity": "汉族"},
+    )
     do(personal_details.set_identity_number, person=wang, number=number, right="number")
     do(personal_details.remove_identity_number, person=wang)
     mark = do(marks.add_resident_mark, person=wang, kind="alone")

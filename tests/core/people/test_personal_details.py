@@ -9,7 +9,7 @@ from mulin.core.access.models import Look
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions, encryption, erasure, personal_data
 from mulin.core.people.actions.marks import add_resident_mark
-from mulin.core.people.actions.personal_details import set_identity_number, update_particulars
+from mulin.core.people.actions.personal_details import set_identity_number, update_personal_details
 from mulin.core.people.data_handovers import list_data_handovers, log_data_handover
 from mulin.core.people.duplicates import list_duplicate_pairs
 from mulin.core.people.identity_numbers import list_numbers_under_old_keys
@@ -133,7 +133,7 @@ def test_two_different_numbers_forbid_a_merge(roll):
 
 def test_a_merge_carries_everything_over_and_can_be_taken_back(roll, world):
     wu = roll["wu"]
-    update_particulars(person=wu, values={"ethnicity": "回族", "hukou_address": "六组"}, **HOW)
+    update_personal_details(person=wu, values={"ethnicity": "回族", "hukou_address": "六组"}, **HOW)
     log_data_handover([wu], recipient="区残联", purpose="核发补贴", columns=["姓名"], viewer=SYSTEM, now=NOON)
     twin = actions.add_person(name="吴月娥", place=world.door, birth_year=1943, **HOW)
     add_resident_mark(person=twin, kind="disabled", **HOW)
@@ -172,7 +172,7 @@ def test_numbers_decide_who_is_a_possible_duplicate(roll, world):
 
 
 def test_her_copy_has_all_of_it_and_her_erasure_leaves_only_the_count_of_a_handover(roll):
-    wu = update_particulars(person=roll["wu"], values={"ethnicity": "回族", "hukou_kind": "rural"}, **HOW)
+    wu = update_personal_details(person=roll["wu"], values={"ethnicity": "回族", "hukou_kind": "rural"}, **HOW)
     log_data_handover([wu], recipient="区残联", purpose="核发补贴", columns=["姓名"], viewer=SYSTEM, now=NOON)
     assert {(row.what, row.text) for part in personal_data.collect_personal_data(wu) for row in part.rows} >= {
         ("出生日期", "1943-01-20"),

@@ -61,7 +61,7 @@ def test_the_place_hidden_in_a_photo_is_gone() -> None:
 
 def test_a_large_photo_becomes_smaller() -> None:
     kept = attachments.create_attachment(thread(), photo(size=(4000, 3000)), role="after", now=NOON)
-    assert (kept.width, kept.height) == (attachments.EDGE, attachments.EDGE * 3 // 4)
+    assert (kept.width, kept.height) == (attachments.MAX_LONG_EDGE, attachments.MAX_LONG_EDGE * 3 // 4)
 
 
 def test_a_second_picture_behind_a_jpeg_is_left_out() -> None:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from mulin.core.parsing.sign_up_lists import parse_sign_up_list, read_party
+from mulin.core.parsing.sign_up_lists import parse_sign_up_line, parse_sign_up_list
 from mulin.core.refusals import Refusal
 
 PHONE = "13800001234"
@@ -42,13 +42,13 @@ PHONE = "13800001234"
     ],
 )
 def test_a_line_gives_names_door_telephone_and_size(line, words, door, phone, size):
-    party = read_party(line)
+    party = parse_sign_up_line(line)
     assert (" ".join(party.words), party.door, party.phone, party.size, party.doubt) == (words, door, phone, size, "")
 
 
 def test_a_withdrawal_and_a_spare_number_are_doubts():
-    assert read_party("郑春兰（取消）").doubt == "写着“取消”。"
-    assert read_party("郑春兰 3-201 5-302").doubt == "有数字没有看懂，请核对门牌和人数。"
+    assert parse_sign_up_line("郑春兰（取消）").doubt == "写着“取消”。"
+    assert parse_sign_up_line("郑春兰 3-201 5-302").doubt == "有数字没有看懂，请核对门牌和人数。"
 
 
 def test_every_kind_of_running_number_is_read_and_headings_are_set_aside():

@@ -7,7 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from mulin.engines.identity import Goal, Line, Pointer, Surroundings, bearing, heads_up, in_order, post, turn
-from mulin.engines.identity.maps import HERE, project_to_panel
+from mulin.engines.identity.maps import READER_POSITION, project_to_panel
 from tests.engines.identity.sample_branding import FACE, POINTERS, types
 
 DEGREES = st.integers(0, 359)
@@ -23,8 +23,8 @@ def test_an_arrow_points_within_half_an_eighth_of_where_to_go(towards, heading):
 def test_what_is_ahead_is_above_and_what_is_on_the_right_is_right(towards, heading, metres):
     east, north = metres * math.sin(math.radians(towards)), metres * math.cos(math.radians(towards))
     x, y = project_to_panel((east, north), heading, 1.0)
-    assert math.isclose(math.hypot(x - HERE[0], y - HERE[1]), metres, abs_tol=0.05)
-    off = math.degrees(math.atan2(x - HERE[0], HERE[1] - y)) - (towards - heading)
+    assert math.isclose(math.hypot(x - READER_POSITION[0], y - READER_POSITION[1]), metres, abs_tol=0.05)
+    off = math.degrees(math.atan2(x - READER_POSITION[0], READER_POSITION[1] - y)) - (towards - heading)
     assert min(off % 360, -off % 360) < 0.2
 
 

@@ -9,10 +9,10 @@ from tests.engines.siting.sample_problems import walks
 def test_turned_off_numpy_proves_the_same(monkeypatch):
     cost, people = walks(6)
     monkeypatch.setenv("MULIN_KERNEL", "0")
-    compiled.load.cache_clear()
+    compiled.load_c_library.cache_clear()
     assert kernel.load_c_kernel() is None
     plain = siting.p_median(cost, 3, weight=people)
     monkeypatch.delenv("MULIN_KERNEL")
-    compiled.load.cache_clear()
+    compiled.load_c_library.cache_clear()
     assert plain.proven
     assert plain.value == siting.p_median(cost, 3, weight=people).value

@@ -5,7 +5,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from mulin.core.exports.spreadsheets import build_csv, escape_formula
-from mulin.project.spreadsheet import BROKEN, read_spreadsheet
+from mulin.project.spreadsheet import REPLACEMENT_CHARACTER, read_spreadsheet
 from tests.project.spreadsheet.files import texts
 
 LIST = "姓名,门牌\r\n王桂芳,3-201\r\n\r\n李四,\r\n"
@@ -42,7 +42,7 @@ def test_rare_characters_survive_gb18030():
 def test_a_file_cut_off_in_a_character_says_which(encoding):
     data = ("姓名,门牌\n" + "王桂芳,3-201\n" * 60 + "李四,三幢").encode(encoding)[:-1]
     last = read_spreadsheet(data).lines[-1]
-    assert (last.number, last.cells[0].text, last.cells[1].text) == (62, "李四", f"三{BROKEN}")
+    assert (last.number, last.cells[0].text, last.cells[1].text) == (62, "李四", f"三{REPLACEMENT_CHARACTER}")
 
 
 @pytest.mark.parametrize("separator", [",", ";", "\t", "，", "|"])

@@ -112,10 +112,10 @@ def _measure_walking_times(span: MonthRange) -> Iterator[Observation]:
     pairs = _list_pair_walks(span)
     yield from (Observation(path, round_up_to_minutes(walk)) for _person, path, walk, guessed in pairs if not guessed)
     if any(guessed for *_rest, guessed in pairs):
-        yield from _measure_guessed_walks(span)
+        yield from _measure_estimated_walks(span)
 
 
-def _measure_guessed_walks(span: MonthRange) -> Iterator[Observation]:
+def _measure_estimated_walks(span: MonthRange) -> Iterator[Observation]:
     """Yield the walking times of pairs that were made without the map, once both buildings are on it."""
     rows = (
         _select_pairs_at_period_end(span)

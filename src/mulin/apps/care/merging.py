@@ -89,7 +89,7 @@ def _end_duplicate_pairs(work: MergeContext, pairs: QuerySet[Pair], side: str) -
             work.update_rows(double, state=Pair.State.ENDED, end=Pair.End.REPLACED, ended_at=work.now)
 
 
-def _list_merge_figures(person: Person) -> Iterator[RecordFigure]:
+def _list_merge_preview_counts(person: Person) -> Iterator[RecordFigure]:
     pairs = Pair.objects.filter(state=Pair.State.ACTIVE)
     yield RecordFigure(_("有几位帮扶人"), pairs.filter(person=person).count())
     yield RecordFigure(_("帮扶着几户"), pairs.filter(helper__person=person).count())
@@ -106,5 +106,5 @@ def register_merging() -> None:
     )
     names = ("care.Visit.began_by", "care.Visit.recorder", "care.Visit.confirmer")
     merging.register(
-        "care", MergeRules(moves=moves, names=names, settle=_merge_care_records, figures=_list_merge_figures)
+        "care", MergeRules(moves=moves, names=names, settle=_merge_care_records, figures=_list_merge_preview_counts)
     )

@@ -15,7 +15,7 @@ from PIL import Image, ImageOps
 
 from mulin.apps.care.models import Assessment, Contact, Helper, Pair
 from mulin.apps.care.queries.my_care import derive_door_code
-from mulin.apps.care.rules.codes import EYES, NEEDS, OUTCOMES, TIPS, list_code_labels, split_codes
+from mulin.apps.care.rules.codes import NEEDS, OUTCOMES, POOR_EYESIGHT, TIPS, list_code_labels, split_codes
 from mulin.core import storage
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
@@ -36,7 +36,7 @@ def _get_sender_and_phone(person: Person) -> tuple[str, str]:
 
 def has_poor_eyesight(person: int) -> bool:
     """Return whether a person's assessment notes poor eyesight; it only sets the type size of letters."""
-    return Assessment.objects.filter(person=person, ended_at=None, tips__contains=EYES).exists()
+    return Assessment.objects.filter(person=person, ended_at=None, tips__contains=POOR_EYESIGHT).exists()
 
 
 def _build_letter(
@@ -99,7 +99,7 @@ def _build_letters_for_pair(pair: Pair, stands: Assessment | None, today: date) 
         hers.append(days)
         his.append(days)
     subject = _("结对帮扶")
-    large = stands is not None and EYES in split_codes(stands.tips)
+    large = stands is not None and POOR_EYESIGHT in split_codes(stands.tips)
     return [
         _build_letter(home, subject, hers, today, large=large),
         _build_letter(helper, subject, his, today, large=has_poor_eyesight(helper.pk)),

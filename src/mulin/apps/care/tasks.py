@@ -32,7 +32,7 @@ PAIR_RESIDENT_COLUMNS: dict[str, Any] = RESIDENT_COLUMNS | {
 }
 
 
-def _make_deadline_rule(days: int) -> Callable[[date], date]:
+def _make_deadline_function(days: int) -> Callable[[date], date]:
     return lambda day: day + timedelta(days=days)
 
 
@@ -108,7 +108,7 @@ def register_tasks() -> None:
             CARE_PERMISSION,
             lambda viewer, _now: pairs.select_unpaired_assessments(viewer),
             day=_build_unpaired_since_expression(),
-            due=_make_deadline_rule(7),
+            due=_make_deadline_function(7),
             text=Value(""),
             key="uuid",
             url=lambda _key: f"{reverse('care:desk')}?show={pairs.ALONE}",
@@ -122,7 +122,7 @@ def register_tasks() -> None:
             CARE_PERMISSION,
             lambda viewer, _now: pairs.select_managed_pairs(viewer).filter(state=Pair.State.PROPOSED),
             day="made_at",
-            due=_make_deadline_rule(7),
+            due=_make_deadline_function(7),
             text=HELPER_NAME_COLUMN,
             refine=_label_task_with_helper,
             key="uuid",
@@ -167,7 +167,7 @@ def register_tasks() -> None:
             CARE_PERMISSION,
             weekly_visits.select_visits_awaiting_slips,
             day="starts_at",
-            due=_make_deadline_rule(6),
+            due=_make_deadline_function(6),
             text=f"pair__{HELPER_NAME_COLUMN}",
             refine=_label_task_with_helper,
             key="uuid",
@@ -182,7 +182,7 @@ def register_tasks() -> None:
             CONFIRM,
             lambda viewer, _now: pairs.select_visits_to_confirm(viewer),
             day="ended_at",
-            due=_make_deadline_rule(3),
+            due=_make_deadline_function(3),
             text=f"pair__{HELPER_NAME_COLUMN}",
             refine=_label_task_with_helper,
             key="uuid",
@@ -236,7 +236,7 @@ def register_tasks() -> None:
             CARE_PERMISSION,
             lambda viewer, _now: contacts.select_open_contact_requests(viewer),
             day="asked_at",
-            due=_make_deadline_rule(1),
+            due=_make_deadline_function(1),
             text="contact__name",
             key="uuid",
             url=_make_list_url_builder("asks"),

@@ -37,7 +37,7 @@ def _verify_collective_rows() -> Iterator[int | Finding]:
         again = apportion_by_stakes(payout.shared, [one.stake.shares for one in portions]) if portions else []
         if [one.fen for one in portions] != again or (hash_portions(portions) if portions else "") != payout.proof:
             yield Finding(payout.thread.number, "各人分到的钱和重新算的不一样")
-        net = Money.objects.filter(thread=payout.thread_id).aggregate(net=queries.NET)["net"] or 0
+        net = Money.objects.filter(thread=payout.thread_id).aggregate(net=queries.NET_AMOUNT)["net"] or 0
         if (-net, sum(one.fen for one in portions if one.unpaid)) != (payout.paid, payout.unpaid):
             yield Finding(payout.thread.number, "记着已发、未发的钱和账上的对不上")
 

@@ -15,7 +15,7 @@ from mulin.apps.collective.rules import law, rent
 from mulin.core.records.models import Money
 
 THREADS = ("books", "contract", "payout")
-NET = Sum(Case(When(incoming=True, then=F("fen")), default=-F("fen")))  # rent less refunds
+NET_AMOUNT = Sum(Case(When(incoming=True, then=F("fen")), default=-F("fen")))  # rent less refunds
 
 
 def list_money_lines(books: Books) -> QuerySet[Money]:
@@ -70,7 +70,7 @@ def find_pending_amendment(row: Contract) -> Amendment | None:
 
 def get_rent_paid(row: Contract) -> dict[date, int]:
     """Return the rent received for each due date of a contract, net of refunds."""
-    sums = Money.objects.filter(thread=row.thread_id).values_list("about").annotate(net=NET).order_by()
+    sums = Money.objects.filter(thread=row.thread_id).values_list("about").annotate(net=NET_AMOUNT).order_by()
     return {date.fromisoformat(about): int(fen) for about, fen in sums}
 
 
@@ -78,7 +78,7 @@ def get_rent_paid_by_thread(books: Books) -> dict[int, dict[date, int]]:
     """Return the net rent received per due date for all of a group's contracts, keyed by thread id."""
     found: dict[int, dict[date, int]] = defaultdict(dict)
     rents = Money.objects.filter(thread__contract__books=books.pk)
-    for thread, about, fen in rents.values_list("thread", "about").annotate(net=NET).order_by():
+    for thread, about, fen in rents.values_list("thread", "about").annotate(net=NET_AMOUNT).order_by():
         found[thread][date.fromisoformat(about)] = int(fen)
     return found
 
@@ -98,7 +98,9 @@ def compute_rent_owed(row: Contract, came: Mapping[date, int], day: date) -> int
 def filter_expiring_leases(rows: QuerySet[Contract], today: date) -> QuerySet[Contract]:
     """Return the leases that end within ninety days and have no successor contract."""
     following = Contract.objects.filter(assets__contracts=OuterRef("pk"), ends_on__gt=OuterRef("ends_on"))
-    soon = rows.filter(state=Contract.State.SIGNED, ends_on__range=(today, today + timedelta(days=law.ENDING_DAYS)))
+    soon = rows.filter(
+        state=Contract.State.SIGNED, ends_on__range=(today, today + timedelta(days=law.EXPIRY_WARNING_DAYS))
+    )
     return soon.exclude(ground=Contract.Ground.HOUSEHOLDS).exclude(
         Exists(following.exclude(state=Contract.State.DROPPED))
     )

@@ -12,7 +12,7 @@ from mulin.core.places import bookings
 
 def register_activities() -> None:
     """Register the activities' checks, tasks, notifications, bookings and other hooks with core."""
-    place_notices.register_placed_notifications()
+    place_notices.register_admission_notifications()
     arrangements.register_activity_watch()
     waiting_list_offers.register_offer_notifications()
     checks.register_checks()

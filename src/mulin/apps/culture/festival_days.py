@@ -17,11 +17,11 @@ from mulin.core.notifications.template_fields import ShortMessage, format_brief_
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 
-VERBS = ("activity_announced", "occasions_added", "occasion_moved", "occasion_cancelled")
+SCHEDULE_EVENTS = ("activity_announced", "occasions_added", "occasion_moved", "occasion_cancelled")
 Span = tuple[datetime, datetime]
 
 
-def _is_covered(span: Span, hours: Iterable[Span]) -> bool:
+def _is_span_covered(span: Span, hours: Iterable[Span]) -> bool:
     """Return whether every moment of a span lies within some of the hours; an empty span does."""
     reached, end = span
     for starts, ends in sorted(hours):
@@ -30,7 +30,7 @@ def _is_covered(span: Span, hours: Iterable[Span]) -> bool:
     return reached >= end
 
 
-class _History:
+class _OccasionHistory:
     """The times of an activity's occasions, replayed from its entries; `seq` is an entry's place in the register."""
 
     def __init__(self) -> None:
@@ -46,23 +46,23 @@ class _History:
             self.spans[order] = span
             self.given_up.pop(to_local_date(span[0]), None)
         self.arranged[order], self.versions[seq] = seq, dict(self.spans)
-        if before and not _select_day(self.spans, day := to_local_date(before[0])):
+        if before and not _select_spans_on_day(self.spans, day := to_local_date(before[0])):
             self.given_up[day] = seq, order
 
     def find_hours_as_arranged(self, day: date, seq: int) -> dict[int, Span]:
         """Return a day's occasions as they stood at `seq`, or when the activity first came to that day afterwards."""
         since = max((one for one in self.versions if one < seq), default=0)
-        held = (_select_day(spans, day) for one, spans in self.versions.items() if one >= since)
+        held = (_select_spans_on_day(spans, day) for one, spans in self.versions.items() if one >= since)
         return next(filter(None, held), {})
 
 
-def _select_day(spans: Mapping[int, Span], day: date) -> dict[int, Span]:
+def _select_spans_on_day(spans: Mapping[int, Span], day: date) -> dict[int, Span]:
     return {order: span for order, span in spans.items() if to_local_date(span[0]) == day}
 
 
-def _read_histories(threads: set[int]) -> dict[int, _History]:
-    found: dict[int, _History] = defaultdict(_History)
-    entries = Entry.objects.filter(thread__in=threads, verb__in=VERBS).order_by("seq")
+def _load_occasion_histories(threads: set[int]) -> dict[int, _OccasionHistory]:
+    found: dict[int, _OccasionHistory] = defaultdict(_OccasionHistory)
+    entries = Entry.objects.filter(thread__in=threads, verb__in=SCHEDULE_EVENTS).order_by("seq")
     for thread, seq, verb, payload in entries.values_list("thread", "seq", "verb", "payload"):
         fact = json.loads(payload)
         if verb == "occasion_cancelled":
@@ -72,7 +72,7 @@ def _read_histories(threads: set[int]) -> dict[int, _History]:
     return found
 
 
-def _find_loss(festival: _History, row: Occasion, arranged: int) -> tuple[Cause, int] | None:
+def _find_dropped_festival_time(festival: _OccasionHistory, row: Occasion, arranged: int) -> tuple[Cause, int] | None:
     """Return the cause and the festival's occasion if the festival dropped time that a part's occasion needs.
 
     Time that lay outside the festival from the start, such as setting up or a dinner afterwards, is no loss.
@@ -82,7 +82,7 @@ def _find_loss(festival: _History, row: Occasion, arranged: int) -> tuple[Cause,
         seq, order = festival.given_up[day]
         return (Cause.FESTIVAL_DAY, order) if arranged < seq else None
     for order, (starts, ends) in festival.find_hours_as_arranged(day, arranged).items():
-        if not _is_covered((max(starts, row.starts_at), min(ends, row.ends_at)), festival.spans.values()):
+        if not _is_span_covered((max(starts, row.starts_at), min(ends, row.ends_at)), festival.spans.values()):
             return Cause.FESTIVAL_HOURS, order
     return None
 
@@ -106,13 +106,13 @@ class FestivalDays:
             for part in activities
             if part.parent and self._list_occasions_outside_festival(part, dates[part.pk])
         ]
-        self.histories = _read_histories({one.thread_id for pair in apart for one in pair})
+        self.histories = _load_occasion_histories({one.thread_id for pair in apart for one in pair})
         rows = Occasion.objects.filter(activity__in=[festival.pk for _part, festival in apart])
         self.keys = {(activity, order): key for activity, order, key in rows.values_list("activity", "order", "pk")}
 
     def _list_occasions_outside_festival(self, part: Activity, rows: Sequence[Occasion]) -> list[Occasion]:
         hours = [(row.starts_at, row.ends_at) for row in self.dates.get(part.parent_id or 0, ())]
-        return [row for row in rows if not _is_covered((row.starts_at, row.ends_at), hours)]
+        return [row for row in rows if not _is_span_covered((row.starts_at, row.ends_at), hours)]
 
     def list_arrangements(self, whole: Arrangement, part: Activity, now: datetime) -> Iterator[Arrangement]:
         """Yield one arrangement for each coming day of a festival's part; other activities yield nothing."""
@@ -124,7 +124,7 @@ class FestivalDays:
             obstacle, left, when = None, [], format_brief_time(day)
             for row in self._list_occasions_outside_festival(part, own):
                 arranged = self.histories[part.thread_id].arranged.get(row.order, 0)
-                if loss := _find_loss(self.histories[festival.thread_id], row, arranged):
+                if loss := _find_dropped_festival_time(self.histories[festival.thread_id], row, arranged):
                     obstacle = _build_obstacle(loss[0], part, festival, when)
                     rests_on.append(self.keys[festival.pk, loss[1]])
                     left.append(row)

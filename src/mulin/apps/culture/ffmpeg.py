@@ -35,7 +35,7 @@ __all__ = [
 
 SEGMENT_SECONDS = 60  # seconds of film in one step
 MAX_SECONDS = 6 * 3600
-_SMALLER = "fps=25,scale='if(gt(iw,ih),-2,min(480,trunc(iw/2)*2))':'if(gt(iw,ih),min(480,trunc(ih/2)*2),-2)'"
+_DOWNSCALE_FILTER = "fps=25,scale='if(gt(iw,ih),-2,min(480,trunc(iw/2)*2))':'if(gt(iw,ih),min(480,trunc(ih/2)*2),-2)'"
 
 
 @dataclass(frozen=True)
@@ -70,7 +70,7 @@ def convert_video_segment(source: Path, target: Path, span: int, *, last: bool) 
     run_ffmpeg_tool(
         "ffmpeg", "-y", "-threads", "1", *SAFE_INPUT_ARGS, "-ss", str(span * SEGMENT_SECONDS),
         "-i", source, *length, *STRIP_METADATA_ARGS,
-        "-map", "0:V:0", "-vf", _SMALLER, "-c:v", "libx264", "-preset", "veryfast", "-crf", "28", "-maxrate", "700k",
+        "-map", "0:V:0", "-vf", _DOWNSCALE_FILTER, "-c:v", "libx264", "-preset", "veryfast", "-crf", "28", "-maxrate", "700k",
         "-bufsize", "1400k", "-pix_fmt", "yuv420p", "-profile:v", "main", "-threads", "1", "-f", "mp4", target,
     )  # fmt: skip
 

@@ -141,7 +141,7 @@ def _remove_departing_leader(work: DepartureContext) -> None:
         listed = list_upcoming_sign_ups(work.now).filter(activity=activity).values("person")
         work.notify_affected(
             Person.with_guests.filter(pk__in=listed).order_by("pk"),
-            date_notices.word_vacancy(activity.title),
+            date_notices.format_leader_vacancy_message(activity.title),
             undone=f"“{activity.title}”：先前通知错了，老师或带队人没有变。",
             subject=subject,
         )
@@ -180,7 +180,7 @@ def offer_freed_places(work: MergeContext) -> None:
             lottery.advance_lottery(held)
 
 
-def refit_sign_ups_after_unmerge(work: MergeContext) -> None:
+def restore_sign_ups_after_unmerge(work: MergeContext) -> None:
     """Restore both people's sign-ups after a merge is undone; the dropped one loses a place that is now taken."""
     rows = list(
         list_upcoming_sign_ups(work.now).filter(person__in=(work.kept, work.other)).select_related("activity__thread")
@@ -209,7 +209,7 @@ def _preview_departure(person: Person, now: datetime) -> Iterator[str]:
         yield _("报名：%(title)s") % {"title": title}
 
 
-def _find_successor_page(group: Group) -> tuple[str, str] | None:
+def _find_leader_change_page(group: Group) -> tuple[str, str] | None:
     number = Association.objects.filter(group=group).values_list("thread__number", flat=True).first()
     return (
         (reverse("culture:association_keep", args=[number], query={"do": "lead"}), RUN_PERMISSION) if number else None
@@ -224,7 +224,7 @@ def _list_active_guest_ids(since: datetime) -> QuerySet[Any, Any]:
     return guests.list_guests().filter(found).values("pk")
 
 
-groups.register_successor_page("culture", _find_successor_page)
+groups.register_successor_page("culture", _find_leader_change_page)
 guests.register_activity_source("culture", _list_active_guest_ids)
 guests.register_namesake_check("culture", list_unchecked_guests)
 life_events.register(

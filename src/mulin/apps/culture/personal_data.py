@@ -17,7 +17,7 @@ from mulin.apps.culture.actions.waiting_list_offers import format_sign_up_refere
 from mulin.apps.culture.life_events import (
     drop_merged_duplicate_sign_ups,
     offer_freed_places,
-    refit_sign_ups_after_unmerge,
+    restore_sign_ups_after_unmerge,
 )
 from mulin.apps.culture.models import Activity, Presence, SignUp
 from mulin.core import gate
@@ -58,7 +58,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         yield PersonalDataRow(proof.issued_at, str(_("学习证明")), proof.number, proof.place_path)
 
 
-def _plan_erasure(person: Person) -> Iterator[ErasureOutcome]:
+def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(SignUp.objects.filter(person=person))
     yield ErasureOutcome(Presence.objects.filter(person=person))
     yield ErasureOutcome(Activity.objects.filter(leader=person))
@@ -91,7 +91,7 @@ def register_personal_data() -> None:
         "activities",
         _("活动的报名和到场"),
         lines=_list_personal_data_rows,
-        fates=_plan_erasure,
+        fates=_list_erasure_outcomes,
         erase=_erase_personal_data,
         covers=["culture.Activity", "culture.SignUp", "culture.Presence", "people.Proof"],
         rank=42,
@@ -103,7 +103,7 @@ def register_personal_data() -> None:
         names=names,
         settle=drop_merged_duplicate_sign_ups,
         joined=offer_freed_places,
-        parted=refit_sign_ups_after_unmerge,
+        parted=restore_sign_ups_after_unmerge,
     )
     merging.register("activities", part)
     history.register("activities", _list_history_items, history.Topic.ACTIVITIES)

@@ -60,7 +60,7 @@ def _list_occasions_to_confirm(viewer: Viewer, now: datetime) -> QuerySet[Occasi
     return rows.exclude(recorder=viewer.person or viewer.ref.rpartition(":")[2])
 
 
-def _list_untold_offers(viewer: Viewer, _now: datetime) -> QuerySet[SignUp]:
+def _list_unnotified_offers(viewer: Viewer, _now: datetime) -> QuerySet[SignUp]:
     """Return one sign-up for each party that has not yet heard of its offer, whose place stays empty."""
     offered = SignUp.objects.filter(state=SignUp.State.OFFERED, untold=True)
     earlier = offered.filter(activity=OuterRef("activity"), code=OuterRef("code"), pk__lt=OuterRef("pk"))
@@ -79,7 +79,7 @@ def _list_activities_to_check(viewer: Viewer, now: datetime) -> QuerySet[Activit
     return rows.annotate(check_by=Case(drawing, default=earliest))
 
 
-def _list_activities_without_paste(viewer: Viewer, now: datetime) -> QuerySet[Activity]:
+def _list_activities_awaiting_chat_list(viewer: Viewer, now: datetime) -> QuerySet[Activity]:
     """Return activities with open, unfilled lists into which no chat list (接龙) has been pasted.
 
     The task ends when sign-up closes, so it is never overdue.
@@ -138,7 +138,7 @@ def register_tasks() -> None:
             name="culture.offer",
             title=_("联系候补的人"),
             verb=RUN_PERMISSION,
-            rows=_list_untold_offers,
+            rows=_list_unnotified_offers,
             day="offer_until",
             text="activity__title",
             key=Concat("activity__thread__number", Value("/"), "code", output_field=TextField()),
@@ -159,7 +159,7 @@ def register_tasks() -> None:
             name="culture.paste",
             title=_("群里有接龙就贴进来"),
             verb=RUN_PERMISSION,
-            rows=_list_activities_without_paste,
+            rows=_list_activities_awaiting_chat_list,
             day="closes_at",
             text="title",
             key="thread__number",

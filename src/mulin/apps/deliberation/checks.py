@@ -16,7 +16,7 @@ from mulin.core.records.models import Entry, Thread
 from mulin.core.records.writing import EntryData, group_entries_by_thread
 
 
-def _verify_rooms() -> Iterator[int | Finding]:
+def _verify_meeting_rooms() -> Iterator[int | Finding]:
     """Replay each meeting's entries and compare its stored speeches, motions, counts and opinions."""
     spoken = Entry.objects.filter(thread__kind="meeting", verb__in=room_rules.ROOM_EVENT_TYPES).values("thread")
     meetings = {row.thread_id: row for row in Meeting.objects.filter(thread__in=spoken).select_related("thread")}
@@ -55,5 +55,5 @@ def _verify_resolutions() -> Iterator[int | Finding]:
 
 
 def register_checks() -> None:
-    checks.register(checks.Check("会场", Meeting.objects.count, _verify_rooms))
+    checks.register(checks.Check("会场", Meeting.objects.count, _verify_meeting_rooms))
     checks.register(checks.Check("决议", Resolution.objects.count, _verify_resolutions))

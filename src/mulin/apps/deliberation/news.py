@@ -31,9 +31,9 @@ from mulin.core.publications.news import (
 from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.records.models import Attachment
 
-MOST, COMING = 24, 8
-GISTS = 3  # of each side
-OPENS = 14  # a gist names its speaker, if at all, within this many characters
+MAX_MEETING_STORIES, MAX_UPCOMING_MEETINGS = 24, 8
+MAX_QUOTED_GISTS = 3  # of each side
+SPEAKER_PREFIX_LENGTH = 14  # a gist names its speaker, if at all, within this many characters
 
 
 def _list_meeting_stories(span: NewsPeriod) -> Iterator[Story]:
@@ -41,7 +41,7 @@ def _list_meeting_stories(span: NewsPeriod) -> Iterator[Story]:
         Meeting.objects.filter(place_path__below=span.path, state__in=HELD_STATES), ANONYMOUS, "read"
     )
     rows = rows.filter(starts_at__gt=span.since, starts_at__lte=span.until)
-    for meeting in rows.select_related("thread", "place").order_by("-starts_at", "-pk")[:MOST]:
+    for meeting in rows.select_related("thread", "place").order_by("-starts_at", "-pk")[:MAX_MEETING_STORIES]:
         read = build_meeting_page(load_meeting_record(meeting), ANONYMOUS, now=span.until, alone=True)
         if read.total:
             yield _build_meeting_story(read)
@@ -91,8 +91,8 @@ def _write_opening_paragraph(read: MeetingPage, on: str, kind: str) -> str:
 def _quote_side_speeches(side: str, texts: list[str]) -> str:
     """Quote the summaries of the speeches for or against, naming the side where a summary names no speaker."""
     told, quoted = [], 0
-    for text in map(ensure_full_stop, texts[:GISTS]):
-        if "说" in text[:OPENS] or "问" in text[:OPENS]:
+    for text in map(ensure_full_stop, texts[:MAX_QUOTED_GISTS]):
+        if "说" in text[:SPEAKER_PREFIX_LENGTH] or "问" in text[:SPEAKER_PREFIX_LENGTH]:
             told.append(text)
         else:
             told.append(f"也有人说：“{text}”" if quoted else f"{side}：“{text}”")
@@ -129,7 +129,7 @@ def _list_upcoming_meeting_stories(span: NewsPeriod) -> Iterator[Story]:
     lines = [
         f"{format_chinese_datetime(localtime(row.starts_at, ZONE))}，"
         f"{row.room or row.place.name}：{ensure_full_stop(row.title)}"
-        for row in rows[:COMING]
+        for row in rows[:MAX_UPCOMING_MEETINGS]
     ]
     if lines:
         yield Story(

@@ -33,7 +33,7 @@ from mulin.core.records import tasks
 from mulin.core.records.days import to_local_date
 from mulin.core.records.tasks import TaskType
 
-KEEP, RECORD = "meeting.call", "voice.record"
+MANAGE_PERMISSION, RECORD_PERMISSION = "meeting.call", "voice.record"
 DAY, WEEK = timedelta(days=1), timedelta(days=7)
 State, ResolutionState = Meeting.State, Resolution.State
 
@@ -42,7 +42,9 @@ def _build_managed_rows_query(model: type[Any], *conditions: Q | Exists) -> Call
     """Return a task query for the rows that meet the conditions in places where the viewer runs meetings."""
 
     def list_managed_rows(viewer: Viewer, _now: datetime) -> QuerySet[Any]:
-        return gate.filter_visible(model.objects.filter(viewer.build_scope_filter(KEEP), *conditions), viewer, "list")
+        return gate.filter_visible(
+            model.objects.filter(viewer.build_scope_filter(MANAGE_PERMISSION), *conditions), viewer, "list"
+        )
 
     return list_managed_rows
 
@@ -83,13 +85,13 @@ def _list_posted_duties(viewer: Viewer, _now: datetime) -> QuerySet[Duty]:
 
 def _list_posted_resolutions(viewer: Viewer, now: datetime) -> QuerySet[Resolution]:
     rows = Resolution.objects.filter(
-        viewer.build_scope_filter(RECORD), state=ResolutionState.POSTED, posted_until__gte=to_local_date(now)
+        viewer.build_scope_filter(RECORD_PERMISSION), state=ResolutionState.POSTED, posted_until__gte=to_local_date(now)
     )
     return gate.filter_visible(rows, viewer, "list")
 
 
 def _build_meeting_task_types() -> list[TaskType]:
-    each: dict[str, Any] = {"verb": KEEP, "text": "title", "key": "thread__number"}
+    each: dict[str, Any] = {"verb": MANAGE_PERMISSION, "text": "title", "key": "thread__number"}
     each["pile_url"] = lambda: reverse("meetings:desk")
     keep = _build_url_function("meetings:keep")
     opinions = Exists(Opinion.objects.filter(meeting=OuterRef("pk"), answer=""))
@@ -189,7 +191,7 @@ def _build_meeting_task_types() -> list[TaskType]:
 
 def _build_resolution_task_types() -> list[TaskType]:
     desk = partial(_build_url_function, "deliberation:resolution_desk")
-    each: dict[str, Any] = {"verb": KEEP, "text": "thread__title", "key": "thread__number"}
+    each: dict[str, Any] = {"verb": MANAGE_PERMISSION, "text": "thread__title", "key": "thread__number"}
     each["pile_url"] = lambda: reverse("deliberation:resolutions_desk")
     waiting = ResolutionObjection.objects.filter(resolution=OuterRef("pk"), answer="")
     return [
@@ -205,7 +207,7 @@ def _build_resolution_task_types() -> list[TaskType]:
         TaskType(
             "resolutions.slips",
             _("登记公示异议"),
-            verb=RECORD,
+            verb=RECORD_PERMISSION,
             rows=_list_posted_resolutions,
             day="posted_until",
             text="thread__title",

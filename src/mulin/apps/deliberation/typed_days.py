@@ -27,7 +27,7 @@ from mulin.core.records.day_corrections import (
 from mulin.core.records.writing import RegisterWriter, load_thread_entries
 
 
-def _list_correctable_days(row: Resolution) -> Iterator[CorrectableDate]:
+def _list_correctable_dates(row: Resolution) -> Iterator[CorrectableDate]:
     def derive_posting_end(hung: datetime) -> dict[str, str]:
         meeting, _room = room.compute_meeting_and_room(load_thread_entries(row.meeting.thread))
         procedure = vote_counts.get_meeting_procedure(meeting)
@@ -50,7 +50,7 @@ register(
     Resolution,
     CorrectableDateSource(
         may_correct=lambda row, by: gate.has_permission(by, "keep", row),
-        list_days=_list_correctable_days,
+        list_days=_list_correctable_dates,
         follow=_postpone_duties_after_correction,
         note=_("公示期随之重新计算，更正会公开。"),
         thread=attrgetter("thread"),

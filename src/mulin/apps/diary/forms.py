@@ -62,7 +62,7 @@ class EditEntryForm(BaseEntryForm):
     seen = forms.CharField(required=False, max_length=100, widget=forms.HiddenInput)
 
 
-class MomentListField(forms.CharField):
+class DateTimeListField(forms.CharField):
     """A form field for several datetimes separated by spaces."""
 
     def to_python(self, value: Any) -> tuple[datetime, ...]:  # type: ignore[override]
@@ -76,7 +76,7 @@ class DiaryForm(BaseEntryForm):
 
     uuid = forms.UUIDField(widget=forms.HiddenInput)
     written_at = MomentField(required=False, widget=forms.HiddenInput)
-    after = MomentListField(required=False, max_length=10_000, widget=forms.HiddenInput)
+    after = DateTimeListField(required=False, max_length=10_000, widget=forms.HiddenInput)
     way = forms.ChoiceField(label=_("处理方式"), required=False, choices=[("", _("暂不处理")), *Way.choices])
     whom = forms.CharField(label=_("协调或督办对象"), required=False, max_length=120)
     due_on = DayField(label=_("督办期限"), required=False)
@@ -109,7 +109,7 @@ class QuickNoteForm(BaseEntryForm):
         return data
 
 
-class TagForm(forms.Form):
+class TagPeopleForm(forms.Form):
     """A form for tagging an entry's people; it offers those at the address, and the action checks permissions."""
 
     person = TickedKeysField(label=_("涉及居民"), required=False)
@@ -159,7 +159,7 @@ class VoiceFromEntryForm(TokenForm):
         self.fields["person"].choices = [*choices, ("", _("匿名"))]  # type: ignore[attr-defined]
 
 
-class HandOverForm(forms.Form):
+class DiaryHandoverForm(forms.Form):
     """A form for naming, by username, the colleague who receives a diary."""
 
     successor = forms.ModelChoiceField(

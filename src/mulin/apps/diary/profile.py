@@ -47,7 +47,7 @@ def _match_visited_people(viewer: Viewer, since: datetime | None) -> Q:
     return Q(place__in=(rows.filter(heard_at__gte=since) if since else rows).values("place"), left_on=None)
 
 
-def _build_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.ProfileSection:
+def _build_diary_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.ProfileSection:
     if person.left_on or not viewer.can(DIARY_PERMISSION, person.place_path):
         return profile.ProfileSection()
     return profile.ProfileSection(buttons=[build_visit_link(person.place)])
@@ -56,5 +56,5 @@ def _build_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.Pr
 def register_profile() -> None:
     """Register the diary's part of a resident's history, profile and last visit."""
     history.register("diary", _list_diary_history, Topic.VISITS)
-    profile.register("diary", _build_profile)
+    profile.register("diary", _build_diary_profile)
     profile.register_visit_source("diary", _find_last_visits, verb=DIARY_PERMISSION, since=_match_visited_people)

@@ -14,7 +14,7 @@ from mulin.core.refusals import Refusal
 EDIT_WINDOW = timedelta(days=1)
 CLOCK_TOLERANCE = timedelta(minutes=5)  # a phone's clock may run so much fast
 EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
-OLDEST = timedelta(days=365 * 60)
+MAX_ENTRY_AGE = timedelta(days=365 * 60)
 FORMS_OF_ADDRESS = "奶奶|爷爷|婆婆|公公|阿姨|叔叔|伯伯|大爷|大妈|大叔|大姐|大哥|师傅|老师|先生|女士|嫂|家"
 WITH_WHOM, WITH_DAY = frozenset({"together"}), frozenset({"watched"})
 
@@ -46,7 +46,7 @@ def validate_heard_time(heard: datetime, now: datetime) -> None:
     """Refuse an entry's time if it is in the future or implausibly old."""
     if heard > now + CLOCK_TOLERANCE:
         raise Refusal(_("听到的时间不能在将来。"))
-    if heard < now - OLDEST:
+    if heard < now - MAX_ENTRY_AGE:
         raise Refusal(_("听到的时间太早了，请检查年份。"))
 
 

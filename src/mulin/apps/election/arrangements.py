@@ -9,7 +9,7 @@ from functools import partial
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.election.actions.date_notices import list_concerned, list_unregistered
+from mulin.apps.election.actions.date_notices import list_affected_name_only_addressees, list_affected_people
 from mulin.apps.election.models import Election
 from mulin.apps.election.policies import RUN_PERMISSION
 from mulin.core.notifications import arrangement_checks
@@ -20,23 +20,23 @@ from mulin.core.places.models import Facility
 from mulin.core.places.open_days import HoursHistory, is_permanently_closed
 from mulin.core.records.days import to_local_date
 
-OPENING = timedelta(minutes=1)  # nobody records when the voting will end
+CHECKED_DURATION = timedelta(minutes=1)  # nobody records when the voting will end
 
 
-def _find_room(row: Election, facilities: Sequence[Facility]) -> Facility | None:
+def _find_election_facility(row: Election, facilities: Sequence[Facility]) -> Facility | None:
     """Return the community's facility with the name of an election's room, preferring one that is not closed."""
     found = [one for one in facilities if one.name == row.room and one.place_path.startswith(row.place.path)]
     return min(found, key=lambda one: (is_permanently_closed(one, to_local_date(row.starts_at)), one.pk), default=None)
 
 
-def list_arrangements(now: datetime) -> Iterator[Arrangement]:
+def list_election_arrangements(now: datetime) -> Iterator[Arrangement]:
     """Yield each coming election held in a known facility, with any closure that stands in its way."""
     coming = Election.objects.filter(phase=Election.Phase.PREPARING, starts_at__gt=now, meeting=None)
     rows = list(coming.select_related("thread", "place").order_by("starts_at", "pk"))
     facilities = list(Facility.objects.filter(name__in={row.room for row in rows}))
     history = HoursHistory(one.pk for one in facilities)
     for row in rows:
-        if (room := _find_room(row, facilities)) is None:
+        if (room := _find_election_facility(row, facilities)) is None:
             continue
         title, number, day, obstacle = row.thread.title, row.thread.number, to_local_date(row.starts_at), None
         if is_permanently_closed(room, day):
@@ -45,7 +45,7 @@ def list_arrangements(now: datetime) -> Iterator[Arrangement]:
                 Cause.ROOM_CLOSED, MessageWording(text, ShortMessage(f"{room.name}停用了，请先别去", title=title))
             )
         elif history.is_now_outside_hours(
-            room, row.starts_at, row.starts_at + OPENING, arranged_at=row.thread.opened_at
+            room, row.starts_at, row.starts_at + CHECKED_DURATION, arranged_at=row.thread.opened_at
         ):
             obstacle = arrangement_checks.build_opening_hours_obstacle(title, room.name)
         yield Arrangement(
@@ -58,8 +58,8 @@ def list_arrangements(now: datetime) -> Iterator[Arrangement]:
             link=reverse("election:election", args=[number]),
             rests_on={(Facility, room.pk)},
             obstacle=obstacle,
-            people=partial(list_concerned, row),
-            others=partial(list_unregistered, row),
+            people=partial(list_affected_people, row),
+            others=partial(list_affected_name_only_addressees, row),
             all_clear=MessageWording(
                 f"{title}：{room.name}又能用了，照常在那里投票。",
                 ShortMessage(f"{room.name}又能用了，照常投票", title=title),
@@ -68,10 +68,10 @@ def list_arrangements(now: datetime) -> Iterator[Arrangement]:
         )
 
 
-def register() -> None:
+def register_arrangement_checks() -> None:
     """Register the check that warns when an election's room is closed."""
     arrangement_checks.register(
         arrangement_checks.ArrangementWatch(
-            "election.setback", _("调整受影响的选举"), RUN_PERMISSION, list_arrangements
+            "election.setback", _("调整受影响的选举"), RUN_PERMISSION, list_election_arrangements
         )
     )

@@ -25,8 +25,8 @@ from mulin.core.places.queries import get_community_path
 from mulin.core.records.sealed_texts import redact_sealed_texts
 from mulin.core.refusals import require
 
-RUNNING = _("选举还没有结束，名单要留着")
-PUBLIC = _("候选人和得票要依法公布、存档")
+KEPT_WHILE_RUNNING = _("选举还没有结束，名单要留着")
+KEPT_AS_PUBLIC_RECORD = _("候选人和得票要依法公布、存档")
 OVER, TABLE_OVER = Q(election__phase__in=ENDED_PHASES), Q(table__election__phase__in=ENDED_PHASES)
 
 
@@ -50,8 +50,10 @@ def _list_box_custodies(person: Person) -> list[Custody]:
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    def build_data_row(election: Election, what: object, text: str, stays: object = RUNNING) -> PersonalDataRow:
-        why = "" if stays is RUNNING and election.phase in ENDED_PHASES else str(stays)
+    def build_data_row(
+        election: Election, what: object, text: str, stays: object = KEPT_WHILE_RUNNING
+    ) -> PersonalDataRow:
+        why = "" if stays is KEPT_WHILE_RUNNING and election.phase in ENDED_PHASES else str(stays)
         return PersonalDataRow(election.starts_at, str(what), text, election.thread.number, why)
 
     for voter in Voter.objects.filter(person=person):
@@ -69,14 +71,14 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         yield build_data_row(one.box.election, _("看管票箱"), one.box.name)
     for candidate in Candidate.objects.filter(person=person):
         words = " ".join([candidate.speech, *(one.text for one in candidate.pledges.all())])
-        yield build_data_row(candidate.election, _("候选人"), words.strip(), PUBLIC)
+        yield build_data_row(candidate.election, _("候选人"), words.strip(), KEPT_AS_PUBLIC_RECORD)
 
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
     for rows, over in ((Voter.objects, OVER), (Objection.objects, OVER), (Seat.objects, TABLE_OVER)):
         yield ErasureOutcome(rows.filter(over, person=person))
-        yield ErasureOutcome(rows.filter(~over, person=person), str(RUNNING))
-    yield ErasureOutcome(Candidate.objects.filter(person=person), str(PUBLIC))
+        yield ErasureOutcome(rows.filter(~over, person=person), str(KEPT_WHILE_RUNNING))
+    yield ErasureOutcome(Candidate.objects.filter(person=person), str(KEPT_AS_PUBLIC_RECORD))
 
 
 def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
@@ -94,7 +96,9 @@ def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
         rows.filter(person=person).update(person=None) for rows in (Voter.objects, Objection.objects, Seat.objects)
     )
     stood = Candidate.objects.filter(person=person).update(person=None)
-    return ErasureResult(gone, tuple((n, str(why)) for n, why in ((running, RUNNING), (stood, PUBLIC)) if n))
+    return ErasureResult(
+        gone, tuple((n, str(why)) for n, why in ((running, KEPT_WHILE_RUNNING), (stood, KEPT_AS_PUBLIC_RECORD)) if n)
+    )
 
 
 def _require_not_registered_twice(work: merging.MergeContext) -> None:

@@ -15,13 +15,13 @@ from mulin.core.gate import Viewer
 from mulin.core.records import tasks
 from mulin.core.records.days import to_local_date
 
-AHEAD = timedelta(days=14)
+TASK_LEAD_TIME = timedelta(days=14)
 MANAGE = "access.manage"
 LOGINS_DUE, LOGINS_LISTED = timedelta(days=7), timedelta(days=30)  # not everybody wants one, so the task lapses
 
 
 def _list_elections_due_soon(viewer: Viewer, now: datetime) -> QuerySet[Election]:
-    return list_runnable_elections(viewer).filter(due_on__lte=to_local_date(now) + AHEAD)
+    return list_runnable_elections(viewer).filter(due_on__lte=to_local_date(now) + TASK_LEAD_TIME)
 
 
 def _list_elected_without_login(viewer: Viewer, now: datetime) -> QuerySet[Candidate]:

@@ -19,7 +19,7 @@ from mulin.core.meetings.queries.procedures import (
     apply_local_figures,
     get_procedure_in_force,
     list_procedures_in_force,
-    list_started_local_figures,
+    list_started_local_overrides,
 )
 from mulin.core.meetings.rules import Procedure
 from mulin.core.people.models import Person
@@ -82,7 +82,7 @@ class RegularMeeting:
 def list_regular_meetings(places: QuerySet[Place], today: date) -> Iterator[tuple[Place, list[RegularMeeting]]]:
     """Yield each community with its recurring statutory meetings and their deadlines."""
     known = {one.code: one for one in list_procedures_in_force(today)}
-    own = {(row.place_id, row.code): row for row in list_started_local_figures(today)}
+    own = {(row.place_id, row.code): row for row in list_started_local_overrides(today)}
     switches = get_feature_switches()
     for place in places.annotate(**{body: build_last_meeting_subquery(body) for body in rules.REGULAR}):
         found = []

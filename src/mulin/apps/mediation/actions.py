@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.mediation import rules
 from mulin.apps.mediation.models import Case, Note
-from mulin.apps.mediation.notices import address_parties
+from mulin.apps.mediation.notices import build_party_addressees
 from mulin.apps.mediation.policies import WORKER_PERMISSION
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
@@ -39,7 +39,7 @@ from mulin.core.records.transaction import FoldedTransaction, action_transaction
 from mulin.core.records.writing import EntryData, RegisterWriter, write_to_register
 from mulin.core.refusals import require
 
-LONGEST = 4000
+MAX_NOTE_LENGTH = 4000
 Who = Person | GuestDetails | str  # a text is the name of a firm, or of somebody who left no telephone
 PHASE_NOTIFICATIONS = {
     "asking": "社区想为您调解一件纠纷，请告诉我们同意不同意。",
@@ -83,7 +83,7 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
     def record_note(self, verb: str, kind: str, text: str, on: date | None = None, **fact: Any) -> None:
         if self.is_replay:
             return
-        words, day = clean_long_text(text, LONGEST), on or to_local_date(self.writer.now)
+        words, day = clean_long_text(text, MAX_NOTE_LENGTH), on or to_local_date(self.writer.now)
         require(words, _("请写内容。"))
         row, sealed = store_sealed_text(words)
         self.case.notes.create(kind=kind, text=row, on=day)
@@ -126,7 +126,7 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         if not everybody:
             rows = rows.filter(person__in=self.case.parties.filter(order__in=self.state.agreed).values("person"))
         if everybody or self.case.phase == "asking" or self.state.session_on:
-            delivery_records.lapse_waiting(rows, self.writer.now)
+            delivery_records.expire_pending_notifications(rows, self.writer.now)
 
     def _notify_parties(self) -> None:
         with translation.override("zh-hans"):
@@ -157,12 +157,12 @@ def _case_transaction(
         yield held
 
 
-def _announce_end_to_bare_names(file: _CaseTransaction) -> None:
+def _notify_unregistered_parties_of_end(file: _CaseTransaction) -> None:
     """Have a worker tell parties known only by name that a mediation ended, as the mediator's task is gone."""
     if file.case.phase == "ended" and not file.is_replay:
         with translation.override("zh-hans"):
             text = PHASE_NOTIFICATIONS["ended"].format(other_ways=rules.OTHER_WAYS)
-        recipients = map(audience.Recipient, address_parties(file.case.parties.filter(person=None)))
+        recipients = map(audience.Recipient, build_party_addressees(file.case.parties.filter(person=None)))
         audience.notify_recipients(recipients, about=file.case.thread.number, text=text, now=file.writer.now)
 
 
@@ -201,7 +201,7 @@ def record_party_consent(*, number: str, party: int, answer: str, by: Viewer, no
     """Record that a party accepts the mediator, in `private` or `public`; the answer `no` ends the case."""
     with _case_transaction(number, by=by, now=now, key=key, party=party) as file:
         file.apply_entry("party_answered", {"party": party, "answer": answer})
-        _announce_end_to_bare_names(file)
+        _notify_unregistered_parties_of_end(file)
 
 
 def add_mediation_party(*, number: str, who: Who, by: Viewer, now: datetime, key: str = "") -> None:
@@ -293,4 +293,4 @@ def end_mediation(*, number: str, text: str, by: Viewer, now: datetime, key: str
     """End a mediation without an agreement."""
     with _case_transaction(number, by=by, now=now, key=key) as file:
         file.record_note("mediation_ended", Note.Kind.OUTCOME, text)
-        _announce_end_to_bare_names(file)
+        _notify_unregistered_parties_of_end(file)

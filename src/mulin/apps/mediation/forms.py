@@ -8,7 +8,7 @@ from django import forms
 from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.mediation.actions import LONGEST
+from mulin.apps.mediation.actions import MAX_NOTE_LENGTH
 from mulin.apps.mediation.rules import ANSWERS
 from mulin.core.forms.fields import DayField, TokenForm, WholeNumberField
 from mulin.core.places.models import Place
@@ -18,7 +18,7 @@ PARTY_HELP_TEXT = _("姓名、门牌或卡号；单位和外面的人，在名�
 
 def _build_textarea_field(label: Any, help_text: Any = "") -> forms.CharField:
     return forms.CharField(
-        label=label, help_text=help_text, max_length=LONGEST, widget=forms.Textarea(attrs={"rows": 4})
+        label=label, help_text=help_text, max_length=MAX_NOTE_LENGTH, widget=forms.Textarea(attrs={"rows": 4})
     )
 
 

@@ -15,11 +15,11 @@ from mulin.core.notifications import bare_names, confidential, direct_recipients
 from mulin.core.notifications.actions import Addressee
 
 
-def _identify_party(number: str, order: int) -> UUID:
+def _compute_party_uuid(number: str, order: int) -> UUID:
     return uuid5(NAMESPACE_OID, f"mediation/{number}/{order}")
 
 
-def address_parties(parties: QuerySet[Party]) -> list[Addressee]:
+def build_party_addressees(parties: QuerySet[Party]) -> list[Addressee]:
     """Return a mediation's parties as notification addressees.
 
     A party known only by name gets no guest record, because every worker could list that.
@@ -27,7 +27,9 @@ def address_parties(parties: QuerySet[Party]) -> list[Addressee]:
     return [
         direct_recipients.build_person_addressee(one.person)
         if one.person
-        else bare_names.address_line(_identify_party(one.case.thread.number, one.order), one.case.place.path)
+        else bare_names.build_bare_name_addressee(
+            _compute_party_uuid(one.case.thread.number, one.order), one.case.place.path
+        )
         for one in parties.exclude(person=None, name=ERASED_NAME).select_related(
             "person", "case__thread", "case__place"
         )
@@ -36,13 +38,13 @@ def address_parties(parties: QuerySet[Party]) -> list[Addressee]:
 
 def _find_party_names(lines: Collection[UUID]) -> Iterator[tuple[UUID, str]]:
     for number, order, name in Party.objects.filter(person=None).values_list("case__thread__number", "order", "name"):
-        if (line := _identify_party(number, order)) in lines:
+        if (line := _compute_party_uuid(number, order)) in lines:
             yield line, name
 
 
 def _list_party_recipients(topics: audience.AgendaTopics) -> Iterator[audience.Recipient]:
     if topics.meeting and topics.meeting.procedure.startswith("mediation"):
-        yield from map(audience.Recipient, address_parties(Party.objects.filter(case__meeting=topics.meeting)))
+        yield from map(audience.Recipient, build_party_addressees(Party.objects.filter(case__meeting=topics.meeting)))
 
 
 def _filter_confidential_numbers(numbers: Collection[str]) -> set[str]:

@@ -97,7 +97,7 @@ def list_visible_lines(ground: WalkingMap, shown: Frame) -> list[MapLine]:
     return found
 
 
-def _draw_ways(shown: Frame, found: Sequence[MapLine]) -> SafeString:
+def _draw_map_lines(shown: Frame, found: Sequence[MapLine]) -> SafeString:
     lines: dict[str, list[str]] = {pen: [] for pen in LINE_STYLES}
     for course in found:
         closed = course.pen == "water" and course.points[0] == course.points[-1]
@@ -209,7 +209,7 @@ def draw_base_layers(
     """Draw a map's background: walking area, paths, houses and street names."""
     found = list_visible_lines(ground, shown)
     reached = [_draw_walking_area(ground, shown, area)] if area else []
-    return [*reached, _draw_ways(shown, found), _draw_houses(ground, shown, own), _draw_street_names(shown, found)]
+    return [*reached, _draw_map_lines(shown, found), _draw_houses(ground, shown, own), _draw_street_names(shown, found)]
 
 
 def draw_picker_map(ground: WalkingMap, shown: Frame, points: Sequence[tuple[int, int]], *, label: str) -> SafeString:

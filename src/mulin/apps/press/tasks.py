@@ -74,7 +74,7 @@ def _list_expiring_permits(viewer: Viewer, now: datetime) -> QuerySet[Permit]:
     )
 
 
-def _build_action_url_factory(name: str) -> Callable[[str], str]:
+def _make_action_url_builder(name: str) -> Callable[[str], str]:
     return lambda key: f"{reverse('press:write', args=[key])}?do={name}"
 
 
@@ -94,7 +94,7 @@ def register_tasks() -> None:
             title=_("补审稿件"),
             verb=PUBLISH,
             rows=_list_published_unreviewed,
-            url=_build_action_url_factory("confirm"),
+            url=_make_action_url_builder("confirm"),
             day="unreviewed_at",
         ),
         draft(
@@ -110,7 +110,7 @@ def register_tasks() -> None:
             title=_("修改退稿"),
             verb=WRITE,
             rows=_list_returned_drafts,
-            url=_build_action_url_factory("edit"),
+            url=_make_action_url_builder("edit"),
             whose="viewer",
         ),
         draft(
@@ -118,7 +118,7 @@ def register_tasks() -> None:
             title=_("征求刊登同意"),
             verb=WRITE,
             rows=_list_praise_awaiting_consent,
-            url=_build_action_url_factory("agree"),
+            url=_make_action_url_builder("agree"),
         ),
         issue(
             name="press.proof",

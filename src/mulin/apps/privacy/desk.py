@@ -18,7 +18,7 @@ from mulin.apps.privacy import actions, paper, queries, rules
 from mulin.apps.privacy.forms import AuditFilingForm, ComplianceSheetForm, ControllerForm, SheetDecisionForm
 from mulin.apps.privacy.models import Sheet, SheetKind
 from mulin.apps.privacy.policies import SET_RULES_PERMISSION
-from mulin.apps.privacy.tasks import filter_awaiting_revision, get_due_audit_year
+from mulin.apps.privacy.tasks import get_due_audit_year, match_sheets_awaiting_revision
 from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.exports.disclosure import NOBODY
@@ -112,12 +112,12 @@ def list_compliance_sheets(request: Request) -> HttpResponse:
     return serve_list(request, listing, "privacy/desk.html", context)
 
 
-def _find_returned(request: Request, kind: str) -> Sheet | None:
+def _find_sheet_to_revise(request: Request, kind: str) -> Sheet | None:
     """Return the returned compliance sheet named by `?from=`, or else the viewer's latest unrevised one."""
     rows = gate.filter_visible(Sheet.objects.filter(kind=kind, approved=False), request.viewer, "read").order_by("pk")
     if named := request.GET.get("from"):
         return next((row for row in rows if str(row.uuid) == named), None)
-    return rows.filter(filter_awaiting_revision(request.viewer)).last()
+    return rows.filter(match_sheets_awaiting_revision(request.viewer)).last()
 
 
 @declare_page_access(verb=SET_RULES_PERMISSION, post=True)
@@ -127,7 +127,7 @@ def fill_compliance_sheet(request: Request, kind: str) -> HttpResponse:
         raise Http404
     today = timezone.localdate()
     initial: dict[str, Any] = {"year": get_due_audit_year(today) if kind == SheetKind.AUDIT else today.year}
-    if returned := _find_returned(request, kind):
+    if returned := _find_sheet_to_revise(request, kind):
         initial = {"subject": returned.subject, "year": returned.year, "staff": returned.staff.split()}
         initial |= json.loads(returned.answers)
 

@@ -27,7 +27,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         yield PersonalDataRow(None, str(TITLE), _("内容保密"), "", str(RETENTION_REASON))
 
 
-def _plan_erasure(person: Person) -> Iterator[ErasureOutcome]:
+def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(Report.objects.filter(person=person), str(RETENTION_REASON))
 
 
@@ -42,7 +42,7 @@ def register_personal_data() -> None:
         "statutory",
         TITLE,
         lines=_list_personal_data_rows,
-        fates=_plan_erasure,
+        fates=_list_erasure_outcomes,
         erase=_unlink_reports_from_person,
         covers=["reporting.Report"],
         rank=27,

@@ -120,7 +120,7 @@ def _serve_staff_page(request: Request, row: Report) -> HttpResponse:
     return serve_record(request, record, found, next_step="report")
 
 
-def _serve_witness_page(request: Request, row: Report) -> HttpResponse:
+def _serve_non_staff_author_page(request: Request, row: Report) -> HttpResponse:
     """Serve the page on which an author without a staff role reads a report and records who was told."""
     form = ReportMadeForm(request.POST if request.method == "POST" else None, kind=row.kind)
     if form.is_valid():
@@ -141,4 +141,4 @@ def show_mandatory_report(request: Request, uuid: UUID) -> HttpResponse:
     viewer = request.viewer
     row = gate.get_visible_or_404(Report.objects.select_related("place", "words", "outcome"), viewer, "read", uuid=uuid)
     with log_access(subjects=[row.uuid], field="care", purpose="强制报告", by=viewer, now=timezone.now()):
-        return _serve_staff_page(request, row) if viewer.grants else _serve_witness_page(request, row)
+        return _serve_staff_page(request, row) if viewer.grants else _serve_non_staff_author_page(request, row)

@@ -38,11 +38,11 @@ from mulin.core.records.days import to_local_date
 from mulin.engines.typeset import NoFont
 
 BODY, HEADS, LATIN = "仿宋", "黑体", "Times New Roman"  # WPS and Word both come with these
-TITLE = "方正小标宋简体"  # government offices have it; elsewhere a Song face stands in
-KIND = "application/vnd.openxmlformats-officedocument.wordprocessingml.document"
-WIDE = 156  # mm of text
-SIZES = {"Normal": (BODY, 16), "Title": (TITLE, 22), "Heading 1": (HEADS, 16), "Footer": ("宋体", 14)}
-PITCH = Pt(28.9)  # 22 lines fill the 225 mm of text
+TITLE_FONT = "方正小标宋简体"  # government offices have it; elsewhere a Song face stands in
+DOCX_CONTENT_TYPE = "application/vnd.openxmlformats-officedocument.wordprocessingml.document"
+TEXT_WIDTH = 156  # mm of text
+SIZES = {"Normal": (BODY, 16), "Title": (TITLE_FONT, 22), "Heading 1": (HEADS, 16), "Footer": ("宋体", 14)}
+LINE_SPACING = Pt(28.9)  # 22 lines fill the 225 mm of text
 NUMERALS = ("一", "二", "三", "四", "五", "六", "七", "八", "九", "十", "十一", "十二")
 IN_TABLES, SMALL = "Table Text", "Table Text Small"
 INDENT = Pt(32)  # two characters
@@ -80,7 +80,7 @@ def _set_up_page_and_styles(document: Document) -> None:
         for part in ("asciiTheme", "hAnsiTheme", "eastAsiaTheme", "cstheme"):
             fonts.attrib.pop(qn(f"w:{part}"), None)  # a theme's font would win over the one that is named
         fonts.set(qn("w:eastAsia"), font)
-    styles["Normal"].paragraph_format.line_spacing, styles["Normal"].paragraph_format.space_after = PITCH, Pt(0)
+    styles["Normal"].paragraph_format.line_spacing, styles["Normal"].paragraph_format.space_after = LINE_SPACING, Pt(0)
     heading = styles["Heading 1"].paragraph_format
     heading.space_before, heading.space_after, heading.first_line_indent = Pt(0), Pt(0), INDENT
     title = styles["Title"]
@@ -127,7 +127,7 @@ def _add_table(
     table = document.add_table(rows=1 + len(rows), cols=len(heads), style="Table Grid")
     table.autofit = False
     style = SMALL if len(heads) > 5 or small else IN_TABLES
-    wide = [Mm(WIDE * width / sum(widths)) for width in widths]
+    wide = [Mm(TEXT_WIDTH * width / sum(widths)) for width in widths]
     for column, width in zip(table.columns, wide, strict=True):
         column.width = width
     for line, row in zip(table.rows, [[DocxCell(head) for head in heads], *rows], strict=True):
@@ -178,7 +178,7 @@ def _add_summary_section(document: Document, report: MonthReport, where: str) ->
             return
         holder = document.add_paragraph(style=IN_TABLES)
         holder.paragraph_format.keep_with_next, holder.paragraph_format.space_before = True, Pt(12)
-        holder.add_run().add_picture(io.BytesIO(drawn), width=Mm(WIDE))
+        holder.add_run().add_picture(io.BytesIO(drawn), width=Mm(TEXT_WIDTH))
         for about in holder._p.iter(qn("wp:docPr")):  # noqa: SLF001 - the library has no name for what is read aloud
             about.set("descr", "; ".join(f"{bar.label} {bar.n}" for bar in picture.bars))
         caption = document.add_paragraph(_("图%(n)s　%(title)s") % {"n": n, "title": picture.title}, style=IN_TABLES)

@@ -24,7 +24,7 @@ from mulin.core.records.days import to_local_date
 from mulin.engines import typeset
 
 MAX_QUOTE_LENGTH, QUOTES = 300, 8  # signs in a quotation; how many
-EVENTS = 24
+MAX_TIMELINE_EVENTS = 24
 
 
 def _format_full_date(day: date) -> str:
@@ -98,7 +98,10 @@ def _build_brief_sections(brief: Brief, found: BriefEvidence) -> Iterator[typese
         rows = [[dateformat.format(month.first, _("Y年n月")), str(n)] for month, n in found.months]
         yield typeset.Section(_("哪个月有人说（次）"), "bars", rows)
     if found.events:
-        rows = [[_format_full_date(event.day), _describe_timeline_event(event)] for event in found.events[:EVENTS]]
+        rows = [
+            [_format_full_date(event.day), _describe_timeline_event(event)]
+            for event in found.events[:MAX_TIMELINE_EVENTS]
+        ]
         yield typeset.Section(_("一步一步"), "events", rows)
     if found.tried:
         rows = [[one.matter.title, "\n".join(map(_describe_attempt, one.attempts))] for one in found.tried]

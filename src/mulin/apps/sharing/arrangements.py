@@ -33,10 +33,10 @@ State = Loan.State
 DAY = timedelta(days=1)
 GRACE = timedelta(days=3)  # a book that is later than this worries whoever waits for it
 WARNING_WORKING_DAYS = 2  # working days before her first day, from which a late borrower endangers it
-VOLUNTEERS = (GroupKind.ASSOCIATION, GroupKind.TEAM)  # other groups have staff
+VOLUNTEER_GROUP_KINDS = (GroupKind.ASSOCIATION, GroupKind.TEAM)  # other groups have staff
 
 
-def _build_wording(text: str, news: str, title: str) -> MessageWording:
+def _build_obstacle_message(text: str, news: str, title: str) -> MessageWording:
     return MessageWording(text, ShortMessage(news, title=title))
 
 
@@ -49,7 +49,9 @@ def _list_borrowers(station: Station) -> list[Person]:
 def _has_keeper(group: Group, offices: Sequence[Office], on: date) -> bool:
     if group.ended_on and group.ended_on <= on:
         return False
-    if group.kind not in VOLUNTEERS or not offices:  # without any, the community's workers have always kept it
+    if (
+        group.kind not in VOLUNTEER_GROUP_KINDS or not offices
+    ):  # without any, the community's workers have always kept it
         return True
     held = (one for one in offices if one.starts_on <= on <= (one.ends_on or on))
     return any(not (one.person and one.person.left_on) for one in held)
@@ -73,10 +75,12 @@ def _list_station_arrangements(today: date) -> Iterator[Arrangement]:
         text = f"{name}停用了。借着的、留好的都请先别去，怎么还、怎么拿，请打电话问社区。"
         obstacle = None
         if is_permanently_closed(station.facility, today):
-            obstacle = Obstacle(Cause.STATION_CLOSED, _build_wording(text, "停用了，借还请先打电话问社区", name))
+            obstacle = Obstacle(
+                Cause.STATION_CLOSED, _build_obstacle_message(text, "停用了，借还请先打电话问社区", name)
+            )
         elif not _has_keeper(station.group, own, today + DAY):
             text = f"{name}眼下没有人值守。去借、去还以前，请先打电话问社区。"
-            obstacle = Obstacle(Cause.NO_KEEPER, _build_wording(text, "没有人值守，去以前请先打电话", name))
+            obstacle = Obstacle(Cause.NO_KEEPER, _build_obstacle_message(text, "没有人值守，去以前请先打电话", name))
         yield Arrangement(
             key=f"station/{station.uuid}",
             title=name,
@@ -90,7 +94,7 @@ def _list_station_arrangements(today: date) -> Iterator[Arrangement]:
             rests_on={(Facility, station.facility_id), (Group, station.group_id), *((Office, one.pk) for one in own)},
             obstacle=obstacle,
             people=partial(_list_borrowers, station),
-            all_clear=_build_wording(f"{name}照常开了，可以去借、去还。", "照常开了，可以去借还", name),
+            all_clear=_build_obstacle_message(f"{name}照常开了，可以去借、去还。", "照常开了，可以去借还", name),
             link=reverse("sharing:mine"),
         )
 
@@ -145,7 +149,7 @@ def _find_book_obstacle(shelf: _ItemStock, loan: Loan, place: int, today: date) 
     usable = [one for one in shelf.copies if one.state in {Copy.State.KEPT, Copy.State.TRAVELLING}]
     if not usable:
         text = f"您在{station}等的书坏了、丢了或者不再外借，眼下借不到。再有了就给您留着。"
-        return Obstacle(Cause.NO_COPY, _build_wording(text, "您等的书眼下借不到了", station))
+        return Obstacle(Cause.NO_COPY, _build_obstacle_message(text, "您等的书眼下借不到了", station))
     if any(one.state == Copy.State.TRAVELLING and one.box and one.box.target_id == loan.station_id for one in usable):
         return None
     here = [one for one in usable if one.station_id == loan.station_id and one.state == Copy.State.KEPT]
@@ -161,10 +165,10 @@ def _find_book_obstacle(shelf: _ItemStock, loan: Loan, place: int, today: date) 
         )
     if not here:
         text = f"您等的书眼下不在{station}，社区会设法调回来，到了给您留着。"
-        return Obstacle(Cause.ELSEWHERE, _build_wording(text, "您等的书在别处，到了就留着", station))
+        return Obstacle(Cause.ELSEWHERE, _build_obstacle_message(text, "您等的书在别处，到了就留着", station))
     if place == 0 and all(due.get(one.pk, today) + GRACE < today for one in here):
         text = f"您在{station}等的书，上一位过了日子还没有还，社区在催。还回来就给您留着。"
-        return Obstacle(Cause.NOT_BACK, _build_wording(text, "您等的书还没有还回来，在催", station))
+        return Obstacle(Cause.NOT_BACK, _build_obstacle_message(text, "您等的书还没有还回来，在催", station))
     return None
 
 
@@ -176,7 +180,9 @@ def _list_book_arrangements(shelf: _ItemStock, today: date) -> Iterator[Arrangem
         if loan.state == State.ASKED:
             obstacle = _find_book_obstacle(shelf, loan, queue[loan.station_id], today)
             queue[loan.station_id] += 1
-            all_clear = _build_wording(f"您在{station}等的书有着落了，轮到您就留着。", "您等的书有着落了", station)
+            all_clear = _build_obstacle_message(
+                f"您在{station}等的书有着落了，轮到您就留着。", "您等的书有着落了", station
+            )
             yield replace(
                 _build_loan_arrangement(loan, station, loan.due_on, obstacle, all_clear, today=today),
                 detail=_("排队中"),
@@ -188,7 +194,7 @@ def _list_book_arrangements(shelf: _ItemStock, today: date) -> Iterator[Arrangem
             )
 
 
-def _find_thing_obstacle(
+def _find_reservation_obstacle(
     shelf: _ItemStock, loan: Loan, ahead: list[Loan], now: datetime, open_days: OpenDays
 ) -> Obstacle | None:
     """Return what prevents an approved reservation of a thing; those `ahead` asked earlier and go first."""
@@ -196,7 +202,7 @@ def _find_thing_obstacle(
     stock, first = sum(one.state == Copy.State.KEPT for one in shelf.copies), to_local_date(get_requested_span(loan)[0])
     if count_spare_copies(stock, ahead, *get_blocked_span(loan), now) <= 0:
         text = f"给您留的“{title}”坏了、丢了或者不再外借，怕是借不成。先别白跑，来以前请打电话问{station}。"
-        return Obstacle(Cause.NO_COPY, _build_wording(text, "怕是借不成，来以前请先打电话", title))
+        return Obstacle(Cause.NO_COPY, _build_obstacle_message(text, "怕是借不成，来以前请先打电话", title))
     out = [clone(one) for one in shelf.out if one.person_id != loan.person_id]
     for one in out:
         if one.due_on < today:  # nobody knows when it will come
@@ -205,7 +211,7 @@ def _find_thing_obstacle(
     if count_spare_copies(stock, [*ahead, *out], *get_blocked_span(loan), now) <= 0:
         text = f"{format_chinese_date(first)}给您留的“{title}”现在不在{station}，别人借着，到时候怕还不回来。"
         text += "先别白跑，来以前请打电话问一问。"
-        return Obstacle(Cause.NOT_BACK, _build_wording(text, "别人还借着，来以前请先打电话", title))
+        return Obstacle(Cause.NOT_BACK, _build_obstacle_message(text, "别人还借着，来以前请先打电话", title))
     fetch_on = loan.fetch_on
     if (
         fetch_on
@@ -214,7 +220,7 @@ def _find_thing_obstacle(
         and not open_days.is_open_on(loan.station.facility, fetch_on)
     ):
         text = f"{station}到{format_chinese_date(first)}都不开门，给您留的“{title}”拿不了。请打电话另约。"
-        return Obstacle(Cause.STATION_SHUT, _build_wording(text, "那天不开门，请打电话另约", title))
+        return Obstacle(Cause.STATION_SHUT, _build_obstacle_message(text, "那天不开门，请打电话另约", title))
     return None
 
 
@@ -227,7 +233,7 @@ def _list_reservation_arrangements(
     requests: dict[object, tuple[Loan, Obstacle | None]] = {}
     for loan in shelf.loans:
         if loan.state == State.READY and get_requested_span(loan)[1] > now:
-            obstacle = _find_thing_obstacle(shelf, loan, ahead, now, open_days)
+            obstacle = _find_reservation_obstacle(shelf, loan, ahead, now, open_days)
             if obstacle is None or obstacle.cause != Cause.NO_COPY:
                 ahead.append(loan)
             if (
@@ -239,7 +245,9 @@ def _list_reservation_arrangements(
             if loan.series not in requests or (obstacle and not requests[loan.series][1]):
                 requests[loan.series] = loan, obstacle
     for loan, obstacle in requests.values():
-        all_clear = _build_wording(f"给您留的“{title}”可以借了，照约好的日子来。", "可以借了，照约好的日子来", title)
+        all_clear = _build_obstacle_message(
+            f"给您留的“{title}”可以借了，照约好的日子来。", "可以借了，照约好的日子来", title
+        )
         one = _build_loan_arrangement(
             loan, title, to_local_date(get_requested_span(loan)[0]), obstacle, all_clear, today=to_local_date(now)
         )

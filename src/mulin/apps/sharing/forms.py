@@ -30,7 +30,7 @@ COPY_STATES = {
 _SCANNER_ATTRS = {"autofocus": True, "autocomplete": "off", "autocapitalize": "off", "spellcheck": "false"}
 
 
-def _parse_or_invalidate(read: Callable[[Any], Any], value: Any) -> Any:
+def _parse_or_raise_validation_error(read: Callable[[Any], Any], value: Any) -> Any:
     with refusal_as_validation_error():
         return read(value)
 
@@ -44,7 +44,7 @@ class ParsedTextField(forms.CharField):
 
     def clean(self, value: Any) -> Any:
         """Return the parsed value, turning a refusal into a validation error."""
-        return _parse_or_invalidate(self.read, super().clean(value))
+        return _parse_or_raise_validation_error(self.read, super().clean(value))
 
 
 class PhotoField(forms.FileField):
@@ -93,7 +93,9 @@ class ScanForm(forms.Form):
         """Add `scans` to the cleaned data: first the typed codes, then those read from the photo."""
         data = super().clean() or {}
         scans = self.split_input(data.get("code", "")) + (
-            _parse_or_invalidate(scanning.read_barcodes_from_photo, data["photo"]) if data.get("photo") else []
+            _parse_or_raise_validation_error(scanning.read_barcodes_from_photo, data["photo"])
+            if data.get("photo")
+            else []
         )
         if len(scans) > MOST_SCANS:
             raise forms.ValidationError(_("一次最多 300 个条码，请分几次存。"))

@@ -42,7 +42,7 @@ def _list_waiting_loans(_now: datetime) -> QuerySet[Loan]:
     return Loan.objects.filter(state__in=WAITING_STATES)
 
 
-def _remember_reservations(work: DepartureContext) -> None:
+def _save_reservations_for_undo(work: DepartureContext) -> None:
     rows = list(_list_waiting_loans(work.now).filter(person=work.person).select_related(*loans.JOINS).order_by("pk"))
     for loan in rows:
         promised = Loan.objects.filter(item=loan.item_id, state=State.READY).values_list("pk", flat=True)
@@ -124,7 +124,7 @@ def _restore_queue_position(work: DepartureUndoContext, loan: Loan, *, was_ready
         )
         if was_ready or not heard:
             loan.copy_id, still_free = behind.copy_id, was_ready
-            _put_back_in_line(behind, today + QUEUE_PERIOD, work.now, tell=heard)
+            _requeue_loan(behind, today + QUEUE_PERIOD, work.now, tell=heard)
     if still_free and kept_until >= today:
         _reopen_loan(loan, State.READY)
     else:
@@ -137,7 +137,7 @@ def _restore_queue_position(work: DepartureUndoContext, loan: Loan, *, was_ready
         work.add_warning(_("给本人留的书这期间借给了别人。本人按原来的先后接着等；会通知本人。"))
 
 
-def _put_back_in_line(loan: Loan, until: date, now: datetime, *, tell: bool) -> None:
+def _requeue_loan(loan: Loan, until: date, now: datetime, *, tell: bool) -> None:
     loan.state, loan.copy, loan.due_on, loan.untold = State.ASKED, None, until, False
     loan.save()
     notices.withdraw_loan_notices(loan, now)
@@ -173,7 +173,7 @@ def requeue_after_unmerge(work: MergeContext) -> None:
         item = lock_item(loan.item_id)
         others = [one for one in loans.list_open_loans(item) if one.pk != loan.pk]
         if item.is_book and any(one.copy_id == loan.copy_id for one in others):
-            _put_back_in_line(loan, to_local_date(work.now) + QUEUE_PERIOD, work.now, tell=True)
+            _requeue_loan(loan, to_local_date(work.now) + QUEUE_PERIOD, work.now, tell=True)
             assign_free_copies(item, work.now)
         elif (
             item.kind != ItemKind.ROOM
@@ -202,7 +202,7 @@ life_events.register(
             ),
             build_unchanged_link("sharing.Turn.person", "it counts for the rest of the year"),
         ),
-        end=_remember_reservations,
+        end=_save_reservations_for_undo,
         undo=_restore_reservations,
         preview=_preview_departure,
     ),

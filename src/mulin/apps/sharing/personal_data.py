@@ -26,7 +26,7 @@ from mulin.core.records import retention
 from mulin.core.records.days import to_local_date
 from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 
-DAYS = 30
+RETENTION_DAYS = 30
 ANONYMIZED_FIELDS = {"person": None, "words": "", "answer": "", "look_out": "", "look_back": "", "to_door": False}
 
 
@@ -38,7 +38,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         yield PersonalDataRow(None, _("借过一次，用来排先后"), f"{turn.year} {turn.item}", turn.item.place_path)
 
 
-def _plan_erasure(person: Person) -> Iterator[ErasureOutcome]:
+def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(Loan.objects.filter(person=person))
     yield ErasureOutcome(Turn.objects.filter(person=person))
 
@@ -94,7 +94,7 @@ def register_personal_data() -> None:
         "sharing",
         gettext_lazy("借书借物"),
         lines=_list_personal_data_rows,
-        fates=_plan_erasure,
+        fates=_list_erasure_outcomes,
         erase=_erase_personal_data,
         covers=["sharing.Loan", "sharing.Turn"],
         rank=43,
@@ -110,7 +110,12 @@ def register_personal_data() -> None:
     source = gettext_lazy("借阅信息受保护（公共图书馆法第四十三条）；从还回来算起，天数是本地定的")
     retention.register(
         RetentionCategory(
-            "sharing.borrowers", gettext_lazy("谁借过什么"), DAYS, source, _list_expired_loans, _anonymize_loans
+            "sharing.borrowers",
+            gettext_lazy("谁借过什么"),
+            RETENTION_DAYS,
+            source,
+            _list_expired_loans,
+            _anonymize_loans,
         )
     )
     source = gettext_lazy("只用来排当年的先后；从年底算起，天数是本地定的")

@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.surveys.models import Invitation, Survey, SurveyAnswer, SurveyWords
-from mulin.apps.surveys.queries.surveys import filter_enough_answers
+from mulin.apps.surveys.queries.surveys import match_enough_answers
 from mulin.core.gate import Viewer
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
@@ -79,7 +79,7 @@ def _list_expired_invitations(now: datetime, days: int) -> QuerySet[Invitation]:
     They stay while the results can still be published, because those count them. Afterwards their number is
     in the published results.
     """
-    done = Q(survey__state=Survey.State.PUBLISHED) | ~filter_enough_answers("survey")
+    done = Q(survey__state=Survey.State.PUBLISHED) | ~match_enough_answers("survey")
     return Invitation.objects.filter(done, survey__closed_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 

@@ -33,7 +33,7 @@ def _select_upcoming_help(now: datetime) -> QuerySet[Help]:
     return Help.objects.filter(Q(state__in=OPEN) | Q(state=State.PLANNED, planned_from__gt=now))
 
 
-def _remember_appointments(work: DepartureContext) -> None:
+def _save_appointments_for_undo(work: DepartureContext) -> None:
     """Save the times of a departing helper's appointments, which are cleared when the requests are reopened."""
     hers = _select_upcoming_help(work.now).filter(
         helper=work.person, state=State.PLANNED, requested=True, served__isnull=False
@@ -85,7 +85,7 @@ life_events.register(
             ),
             build_unchanged_link("timebank.Application.to", "it cannot be granted while she is gone"),
         ),
-        end=_remember_appointments,
+        end=_save_appointments_for_undo,
         undo=_restore_appointments,
         preview=_preview_departure,
     ),

@@ -10,7 +10,7 @@ from django.urls import reverse
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.models import Petition, Voice
-from mulin.apps.voice.queries.petitions import HANDLE, list_handled_petitions
+from mulin.apps.voice.queries.petitions import HANDLE_PERMISSION, list_handled_petitions
 from mulin.apps.voice.rules import petition as rules
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -26,7 +26,9 @@ class PetitionPolicy:
 
     def visible(self, rows: QuerySet[Petition], viewer: Viewer, purpose: str) -> QuerySet[Petition]:  # noqa: ARG002
         """Restrict petitions to those that the viewer may handle."""
-        rows = rows.filter(viewer.build_scope_filter(HANDLE, "voice__place_path")).exclude(aside__contains=viewer.ref)
+        rows = rows.filter(viewer.build_scope_filter(HANDLE_PERMISSION, "voice__place_path")).exclude(
+            aside__contains=viewer.ref
+        )
         return rows.exclude(voice__speaker__uuid=viewer.person) if viewer.person else rows
 
     def may(self, viewer: Viewer, verb: str, row: Petition) -> bool:
@@ -34,7 +36,7 @@ class PetitionPolicy:
         if verb == "read" and gate.has_permission(viewer, "own", row.voice):
             return True
         hers = row.voice.speaker is not None and str(row.voice.speaker.uuid) == viewer.person
-        return viewer.can(HANDLE, row.voice.place_path) and not hers and viewer.ref not in row.aside.split()
+        return viewer.can(HANDLE_PERMISSION, row.voice.place_path) and not hers and viewer.ref not in row.aside.split()
 
 
 def _match_recused_calls(viewer: Viewer) -> Q:
@@ -72,7 +74,7 @@ def register_petitions() -> None:
         tasks.TaskType(
             name="voice.petition",
             title=gettext_lazy("书面告知或答复信访人"),
-            verb=HANDLE,
+            verb=HANDLE_PERMISSION,
             rows=_list_open_petitions,
             day="due_on",
             text="voice__thread__number",

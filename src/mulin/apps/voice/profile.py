@@ -34,7 +34,7 @@ def _find_open_cases(people: Sequence[Person], viewer: Viewer) -> Iterator[OpenC
         yield OpenCase(person, title, number, reverse("voice:matter_desk", args=[number]))
 
 
-def _build_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.ProfileSection:
+def _build_voice_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.ProfileSection:
     if person.left_on or not viewer.can("voice.record", person.place_path):
         return profile.ProfileSection()
     url = reverse("voice:intake", query={"person": person.uuid})
@@ -42,5 +42,5 @@ def _build_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.Pr
 
 
 def register_profile() -> None:
-    profile.register("voice", _build_profile)
+    profile.register("voice", _build_voice_profile)
     profile.register_open_case_source("voice", _find_open_cases)

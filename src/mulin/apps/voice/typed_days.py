@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.actions.intake import clean_heard_time
 from mulin.apps.voice.models import Petition, Voice
-from mulin.apps.voice.queries.petitions import HANDLE
+from mulin.apps.voice.queries.petitions import HANDLE_PERMISSION
 from mulin.apps.voice.rules import petition
 from mulin.core import gate
 from mulin.core.records.day_corrections import (
@@ -70,7 +70,7 @@ register(
 register(
     Petition,
     CorrectableDateSource(
-        may_correct=lambda row, by: gate.has_permission(by, HANDLE, row),
+        may_correct=lambda row, by: gate.has_permission(by, HANDLE_PERMISSION, row),
         list_days=_list_petition_days,
         follow=_sync_petition_dates,
         note=_("告知期限和复查期限随之重新计算。"),

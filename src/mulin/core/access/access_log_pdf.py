@@ -22,17 +22,17 @@ from mulin.core.records.days import to_local_date
 from mulin.engines import typeset
 from mulin.engines.typeset.dates import format_chinese_date, format_english_date
 
-LATELY, MOST = timedelta(days=183), 60
+PRINTED_PERIOD, MOST = timedelta(days=183), 60
 
 
 def render_access_log_pdf(person: Person, *, now: datetime, complete: bool = True) -> HttpResponse:
     """Render the last half year of a resident's access log by day, with repeats on one day as one line."""
-    own_log = Look.objects.filter(subject=person.uuid, at__gte=now - LATELY)
+    own_log = Look.objects.filter(subject=person.uuid, at__gte=now - PRINTED_PERIOD)
     # Looks at marks and the purposes of handovers can tell that the resident has a mark.
     rows = list((own_log if complete else own_log.exclude(field__in=FIELDS)).order_by("-pk")[: MOST * 4])
     named, told = get_actor_names_for_subject(row.viewer for row in rows), get_access_log_field_labels()
     blocks: list[typeset.Heading | typeset.Paragraph] = []
-    given = list(list_data_handovers(person).filter(made_at__gte=now - LATELY)[:MOST]) if complete else []
+    given = list(list_data_handovers(person).filter(made_at__gte=now - PRINTED_PERIOD)[:MOST]) if complete else []
     if given:
         said = (f"{to_local_date(row.made_at)} {describe_handover(row)}" for row in given)
         blocks += [typeset.Heading(_("交给过哪些单位")), *map(typeset.Paragraph, said)]

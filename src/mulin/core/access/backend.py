@@ -7,14 +7,14 @@ from django.db.models import OuterRef, Subquery
 
 from mulin.core.access.models import Login, SecondFactor
 
-_SECOND = SecondFactor.objects.filter(user=OuterRef("pk"), confirmed=True).values("pk")[:1]
+_CONFIRMED_DEVICE = SecondFactor.objects.filter(user=OuterRef("pk"), confirmed=True).values("pk")[:1]
 _COLUMNS = (  # all of its own; of those behind it, what a `Viewer` is made from
     *(field.name for field in Login._meta.fields),  # noqa: SLF001 - Django's documented options
     *(f"{row}__{column}" for row in ("person", "resident", "group") for column in ("uuid", "place_path")),
     *("person__merged_into", "resident__merged_into"),
 )
 _ROWS = Login.objects.select_related("person", "resident", "group").only(*_COLUMNS)
-_LOGINS = _ROWS.annotate(factor=Subquery(_SECOND))  # type: ignore[no-redef]  # asked already, then
+_LOGINS = _ROWS.annotate(factor=Subquery(_CONFIRMED_DEVICE))  # type: ignore[no-redef]  # asked already, then
 
 
 class LoginBackend(ModelBackend):

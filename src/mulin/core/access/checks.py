@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from datetime import datetime
 
 from mulin import canon
-from mulin.core.access.actions.access_log import CHAIN, MINIMUM_RETENTION, build_seal_text, hash_access_log_rows
+from mulin.core.access.actions.access_log import CHAIN, MINIMUM_RETENTION, build_seal_hash_input, hash_access_log_rows
 from mulin.core.access.actions.access_thread import KIND
 from mulin.core.access.actions.roles import build_grant_payload
 from mulin.core.access.models import Look, LookSeal, RoleGrant
@@ -30,9 +30,9 @@ def _verify_access_log() -> Iterator[int | Finding]:
         count, looks = hash_access_log_rows(rows.iterator(chunk_size=2000))
         tomb = getattr(seal, "tombstone", None)
         if tomb is not None:
-            yield from _verify_tombstone(seal, where, still=count, removed=removed.get(seal.seq))
+            yield from _verify_access_log_tombstone(seal, where, still=count, removed=removed.get(seal.seq))
             count, looks = seal.count, tomb.looks
-        text = build_seal_text(seq=seal.seq, hour=seal.hour, last_id=seal.last_id, count=seal.count, looks=looks)
+        text = build_seal_hash_input(seq=seal.seq, hour=seal.hour, last_id=seal.last_id, count=seal.count, looks=looks)
         if count != seal.count:
             yield Finding(where, f"这一小时封存时有 {seal.count} 条查看记录，现在有 {count} 条")
         elif canon.compute_chain_hash(seal.previous, text) != seal.hash:
@@ -49,7 +49,9 @@ def _verify_access_log() -> Iterator[int | Finding]:
             yield Finding(day.date.isoformat(), f"{day.date} 封存的查看记录，如今已不是原样")
 
 
-def _verify_tombstone(seal: LookSeal, where: str, *, still: int, removed: datetime | None) -> Iterator[Finding]:
+def _verify_access_log_tombstone(
+    seal: LookSeal, where: str, *, still: int, removed: datetime | None
+) -> Iterator[Finding]:
     """Yield a finding if access log rows marked as deleted still exist, or went unrecorded or too early."""
     if still:
         yield Finding(where, "这一小时的查看记录已声明到期删除，却还在")

@@ -21,7 +21,7 @@ from mulin.core.records.days import to_local_date
 from mulin.engines import typeset
 
 ErasureSummary = tuple[Any, int, Sequence[tuple[int, str]]]  # a part, how much of it went, how much stayed and why
-CELL = 1200  # characters of one cell; longer words run on in the next row
+MAX_CELL_CHARACTERS = 1200  # characters of one cell; longer words run on in the next row
 
 
 def _format_date(when: date | datetime | None) -> str:
@@ -31,7 +31,9 @@ def _format_date(when: date | datetime | None) -> str:
 
 
 def _split_into_table_rows(row: PersonalDataRow) -> Iterator[tuple[str, str, str, str]]:
-    pieces = [row.text[start : start + CELL] for start in range(0, len(row.text), CELL)] or [""]
+    pieces = [
+        row.text[start : start + MAX_CELL_CHARACTERS] for start in range(0, len(row.text), MAX_CELL_CHARACTERS)
+    ] or [""]
     for number, piece in enumerate(pieces):
         yield (_format_date(row.when), row.what, piece, row.where) if number == 0 else ("", "", piece, "")
 

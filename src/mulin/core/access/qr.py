@@ -6,7 +6,7 @@ import segno
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 
-QUIET = 4  # modules of margin, as the standard asks
+QUIET_ZONE = 4  # modules of margin, as the standard asks
 
 
 def render_qr_svg(text: str, label: str) -> SafeString:
@@ -16,9 +16,12 @@ def render_qr_svg(text: str, label: str) -> SafeString:
     '<svg class="qr" role="img" aria-label="二维码" viewBox="0 0 29 29" wi'
     """
     code = segno.make(text, error="m", micro=False)
-    side = len(code.matrix) + 2 * QUIET
+    side = len(code.matrix) + 2 * QUIET_ZONE
     path = "".join(
-        f"M{x + QUIET} {y + QUIET}h1v1h-1z" for y, row in enumerate(code.matrix) for x, dark in enumerate(row) if dark
+        f"M{x + QUIET_ZONE} {y + QUIET_ZONE}h1v1h-1z"
+        for y, row in enumerate(code.matrix)
+        for x, dark in enumerate(row)
+        if dark
     )
     return format_html(
         '<svg class="qr" role="img" aria-label="{}" viewBox="0 0 {side} {side}" width="{wide}" height="{wide}" '

@@ -23,11 +23,11 @@ from django_otp import login as otp_login
 from mulin.core.access import tokens
 from mulin.core.access.models import Login, SecondFactor
 
-HOW, SINCE = "access.how", "access.since"
+SIGN_IN_METHOD_KEY, SINCE = "access.how", "access.since"
 CARD_SHOWN = "access.card_shown"  # the uuid of the card whose PIN opened the session
 CARD, DEMO, LINK, PASSWORD = "card", "demo", "link", "password"
 BACKEND = "mulin.core.access.backend.LoginBackend"
-FRESH = 60  # seconds for which the cookie of the last request is not written again
+LAST_SEEN_REFRESH_SECONDS = 60  # seconds for which the cookie of the last request is not written again
 WARNING, WARNING_PART = timedelta(days=1), 8  # the end is announced a day ahead; of a short session, in its last eighth
 
 # (in all, without a request)
@@ -66,7 +66,7 @@ def start_session(request: HttpRequest, login: Login, *, how: str, factor: Secon
     auth.login(request, login, backend=BACKEND)
     if factor is not None:
         otp_login(request, factor)
-    request.session[HOW] = how
+    request.session[SIGN_IN_METHOD_KEY] = how
     request.session.set_expiry(int(get_session_time_limits(login.kind)[0].total_seconds()))
 
 
@@ -106,12 +106,12 @@ def get_idle_timeout_seconds(request: HttpRequest) -> int:
     """Return how many idle seconds the session is sure to survive; 0 if it has no idle limit."""
     login = getattr(request, "user", None)
     idle = get_session_time_limits(login.kind)[1] if isinstance(login, Login) else None
-    return max(int(idle.total_seconds()) - FRESH, FRESH) if idle else 0
+    return max(int(idle.total_seconds()) - LAST_SEEN_REFRESH_SECONDS, LAST_SEEN_REFRESH_SECONDS) if idle else 0
 
 
 def is_privileged_session(request: HttpRequest, login: Login) -> bool:
     """Return whether roles and units count in this session: never after card sign-in; for staff, after TOTP."""
-    if request.session.get(HOW) == CARD:
+    if request.session.get(SIGN_IN_METHOD_KEY) == CARD:
         return False
     if login.kind != Login.Kind.STAFF or settings.MULIN_MODE == "demo":
         return True
@@ -148,7 +148,7 @@ def set_last_seen_cookie(request: HttpRequest, response: HttpResponse) -> None:
     if not isinstance(user, Login) or get_session_time_limits(user.kind)[1] is None:
         return
     moment = int(timezone.now().timestamp())
-    if moment - max(_read_last_seen(request), 0) < FRESH:
+    if moment - max(_read_last_seen(request), 0) < LAST_SEEN_REFRESH_SECONDS:
         return
     response.set_cookie(
         _get_last_seen_cookie_name(),

@@ -65,7 +65,7 @@ def _find_task_claimants(tasks: Sequence[Task]) -> dict[str, str]:
     return {key: login.hex for key, login in rows.values_list("mark", "login__uuid")}
 
 
-def _find_last_writers(tasks: Sequence[Task], staff: Container[str]) -> dict[str, str]:
+def _find_last_staff_authors(tasks: Sequence[Task], staff: Container[str]) -> dict[str, str]:
     """Return the staff member who last wrote in each task's thread, by thread number."""
     entries = Entry.objects.filter(
         thread__number__in={_get_thread_number(task) for task in tasks}, actor__startswith="login:"
@@ -111,7 +111,11 @@ def find_task_assignees(tasks: Sequence[Task], viewer: Viewer, today: date) -> d
         return {compute_task_hash(task): mine if task.kind.whose == "viewer" else Assignee(head=True) for task in tasks}
     staff = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True)
     names = {login.hex: name for login, name in staff.values_list("uuid", "display_name")}
-    took, wrote, posts = _find_task_claimants(tasks), _find_last_writers(tasks, names), _list_held_roles(names, today)
+    took, wrote, posts = (
+        _find_task_claimants(tasks),
+        _find_last_staff_authors(tasks, names),
+        _list_held_roles(names, today),
+    )
     find_head = cache(partial(_find_default_assignee, posts=posts, viewer=viewer))
     find_worker, grids = cache(partial(_find_grid_worker, posts=posts)), GridMap()
 

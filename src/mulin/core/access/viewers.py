@@ -20,7 +20,7 @@ from mulin.core.gate import ANONYMOUS, Grant, Viewer
 from mulin.core.places.queries import get_community_path
 from mulin.core.records.days import to_local_date
 
-SLIPS = "slips"  # session key: numbers whose secret was shown in this visit
+RECEIPTS_SESSION_KEY = "slips"  # session key: numbers whose secret was shown in this visit
 
 
 @lru_cache(1)
@@ -68,7 +68,7 @@ def _build_request_viewer(request: HttpRequest) -> Viewer:
 
 
 def _get_session_receipts(request: HttpRequest) -> frozenset[str]:
-    return frozenset(request.session.get(SLIPS, ()))
+    return frozenset(request.session.get(RECEIPTS_SESSION_KEY, ()))
 
 
 class ViewerMiddleware:

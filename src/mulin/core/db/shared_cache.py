@@ -26,7 +26,7 @@ def drop_cached_value(key: str) -> None:
             cursor.execute("SELECT pg_notify('mulin_cache', %s)", [key])
 
 
-def listen_for_drops() -> None:
+def listen_for_cache_invalidations() -> None:
     """Make this process receive cache invalidations from its next database connection on."""
     if supports_multiple_servers():
         connection_created.connect(_listen_on_connection)

@@ -21,7 +21,7 @@ from icalendar import Calendar, Event
 from mulin.core.exports.disclosure import NOBODY, mark_as_download
 from mulin.core.records.models import Entry, Thread
 
-PAST = timedelta(days=92)  # how long an event stays in the calendars that subscribed
+PAST_EVENTS_PERIOD = timedelta(days=92)  # how long an event stays in the calendars that subscribed
 REFRESH = timedelta(hours=6)  # after which a subscriber should ask again
 ROOM_CHANGED = "place_changed"
 CHUNK = 5000  # numbers in one query

@@ -25,7 +25,7 @@ from mulin.core.registry import Registry
 
 A_DAY = timedelta(days=1)
 OUTLAST_A_MOVE = (GroupKind.BRANCH, GroupKind.COLLECTIVE)  # left by a transfer or a decision, not by moving house
-GATHERINGS = (GroupKind.ASSOCIATION, GroupKind.TEAM)  # their members rely on whoever leads them
+LEADER_DEPENDENT_KINDS = (GroupKind.ASSOCIATION, GroupKind.TEAM)  # their members rely on whoever leads them
 _successor_pages: Registry[str, Callable[[Group], tuple[str, str] | None]] = Registry()
 
 
@@ -60,7 +60,7 @@ def _list_active_memberships(now: datetime) -> QuerySet[Membership]:
 
 def _list_people_to_notify(group: Group, today: date) -> QuerySet[Person]:
     found = Q(pk__in=list_office_holders(group, today).values("person"))
-    if group.kind in GATHERINGS:
+    if group.kind in LEADER_DEPENDENT_KINDS:
         found |= Q(pk__in=group.memberships.filter(ends_on=None).values("person"))
     return Person.objects.filter(found, left_on=None).order_by("pk")
 

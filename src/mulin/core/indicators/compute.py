@@ -48,7 +48,7 @@ MOST_MONTHS = 12  # that are made up for after the machine was off
 Cases = list[tuple[Observation, int]]  # each with how often it occurs
 
 
-def _aggregate_cases(cases: Cases, shape: Aggregation) -> dict[str, int | None]:
+def _aggregate_observations(cases: Cases, shape: Aggregation) -> dict[str, int | None]:
     counted = [(case, times) for case, times in cases if case.good is not None]
     noted = [(case, times) for case, times in counted if case.noted]
     found: dict[str, int | None] = {
@@ -70,7 +70,7 @@ def _aggregate_cases(cases: Cases, shape: Aggregation) -> dict[str, int | None]:
     return found
 
 
-def _group_cases_by_place(cases: Iterable[Observation], top: str, estates: dict[str, str]) -> dict[str, Cases]:
+def _group_observations_by_place(cases: Iterable[Observation], top: str, estates: dict[str, str]) -> dict[str, Cases]:
     """Group an indicator's observations by sub-district, community, kind of estate and population group."""
     found: dict[str, Cases] = defaultdict(list, {top: []})
     alike: dict[tuple[str, ...], Cases] = defaultdict(list)
@@ -90,7 +90,7 @@ def compute_monthly_indicators(
     estates = dict(Place.objects.exclude(estate="").values_list("path", "estate"))
     estates |= dict.fromkeys(Place.objects.filter(kind=Kind.VILLAGE).values_list("path", flat=True), VILLAGE)
     whole = MonthRange(month, last_day_of_month(month))
-    living = _group_cases_by_place(participation.count_residents_by_compound(whole), top, {})
+    living = _group_observations_by_place(participation.count_residents_by_compound(whole), top, {})
     rows = [
         Measured(month=month, key=RESIDENTS, place=place, first=month, last=whole.last, n=sum(dict(cases).values()))
         for place, cases in living.items()
@@ -99,7 +99,9 @@ def compute_monthly_indicators(
         span = MonthRange(shift_month(month, 1 - one.months), whole.last, memo=whole.memo)
         if about := one.about(span) if one.about else ("", span.first, span.last):
             same = dict(zip(("number", "first", "last"), about, strict=True))
-            places = _group_cases_by_place(one.count(span), top, {} if one.shape is Aggregation.ASKED else estates)
+            places = _group_observations_by_place(
+                one.count(span), top, {} if one.shape is Aggregation.ASKED else estates
+            )
             rows += [
                 Measured(
                     month=month,
@@ -107,7 +109,7 @@ def compute_monthly_indicators(
                     version=one.version,
                     place=place,
                     **same,
-                    **_aggregate_cases(cases, one.shape),
+                    **_aggregate_observations(cases, one.shape),
                 )
                 for place, cases in places.items()
             ]

@@ -51,4 +51,4 @@ class MeetingsConfig(AppConfig):
         events.subscribe(events.MeetingWanted, on_meeting_wanted)
         appointments.register(notification_texts.MEETING_WORDING)
         kinds.register(STRUCK_OFF)
-        bare_names.register("meetings", audience.find_listed_names)
+        bare_names.register("meetings", audience.find_roll_line_names)

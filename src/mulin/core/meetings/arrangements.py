@@ -23,17 +23,17 @@ from mulin.core.records.days import to_local_date
 from mulin.core.records.writing import load_thread_entries
 
 
-def _list_recipients(meeting: Meeting) -> list[audience.Recipient]:
+def _list_room_change_recipients(meeting: Meeting) -> list[audience.Recipient]:
     state = rules.fold_meeting_entries(load_thread_entries(meeting.thread))
-    return audience.list_called(meeting, state) if state else []
+    return audience.list_meeting_date_recipients(meeting, state) if state else []
 
 
 def _list_concerned_people(meeting: Meeting) -> list[Person]:
-    return [one.draft.person for one in _list_recipients(meeting) if one.draft.person]
+    return [one.draft.person for one in _list_room_change_recipients(meeting) if one.draft.person]
 
 
-def _list_others(meeting: Meeting) -> list[tuple[str, Addressee]]:
-    return [(one.app, one.draft) for one in _list_recipients(meeting) if one.draft.person is None]
+def _list_non_resident_addressees(meeting: Meeting) -> list[tuple[str, Addressee]]:
+    return [(one.app, one.draft) for one in _list_room_change_recipients(meeting) if one.draft.person is None]
 
 
 def list_meeting_arrangements(now: datetime) -> Iterator[Arrangement]:
@@ -64,7 +64,7 @@ def list_meeting_arrangements(now: datetime) -> Iterator[Arrangement]:
             rests_on={(Facility, room.pk)},
             obstacle=obstacle,
             people=partial(_list_concerned_people, meeting),
-            others=partial(_list_others, meeting),
+            others=partial(_list_non_resident_addressees, meeting),
             all_clear=MessageWording(
                 f"{room.name}又能用了，“{title}”照常在那里开。",
                 ShortMessage(f"{room.name}又能用了，照常开会", title=title),

@@ -56,17 +56,17 @@ def register(name: str, source: RecipientSource) -> None:
     _sources.add(name, source)
 
 
-def find_listed_names(lines: Collection[UUID]) -> Iterable[tuple[UUID, str]]:
+def find_roll_line_names(lines: Collection[UUID]) -> Iterable[tuple[UUID, str]]:
     """Return the uuid and name of the given lines of meeting rolls."""
     return Listed.objects.filter(uuid__in=lines).values_list("uuid", "name")
 
 
-def _list_roll_and_invitee_drafts(meeting: Meeting, state: rules.MeetingState) -> Iterator[Addressee]:
+def _list_roll_and_invitee_addressees(meeting: Meeting, state: rules.MeetingState) -> Iterator[Addressee]:
     for line in meeting.roll.select_related("person").order_by("pk") if state.roll else ():
         if line.person:
             yield direct_recipients.build_person_addressee(line.person)
         elif line.name != ERASED_NAME:
-            yield bare_names.address_line(line.uuid, meeting.place_path)
+            yield bare_names.build_bare_name_addressee(line.uuid, meeting.place_path)
     joins = ["office__group", "office__person"] if any(one.office for one in state.invited.values()) else []
     for row in meeting.invitations.select_related("unit", *joins).order_by("pk") if state.invited else ():
         if row.office and row.office.person:
@@ -83,15 +83,19 @@ def list_meeting_recipients(
     People known only by name are left out: a worker has to search for them, which is worth it only
     to tell them the meeting's date.
     """
-    return [one for one in _list_concerned(meeting, state, orders, numbers) if not one.draft.number.startswith(BY_NAME)]
+    return [
+        one
+        for one in _list_agenda_recipients(meeting, state, orders, numbers)
+        if not one.draft.number.startswith(BY_NAME)
+    ]
 
 
-def list_called(meeting: Meeting, state: rules.MeetingState) -> list[Recipient]:
+def list_meeting_date_recipients(meeting: Meeting, state: rules.MeetingState) -> list[Recipient]:
     """List everybody who must know when and where a meeting takes place, each once."""
-    return _list_concerned(meeting, state, state.items, ())
+    return _list_agenda_recipients(meeting, state, state.items, ())
 
 
-def _list_concerned(
+def _list_agenda_recipients(
     meeting: Meeting, state: rules.MeetingState, orders: Iterable[int], numbers: Iterable[str]
 ) -> list[Recipient]:
     items = {order: state.items[order] for order in orders}
@@ -106,7 +110,9 @@ def _list_concerned(
         Recipient(direct_recipients.build_person_addressee(row.person), follows_matter=row.thread.kind == "matter")
         for row in following.list_thread_follows([meeting.thread.number, *topics.numbers], gone_too=True)
     ]
-    return deduplicate_recipients([*found, *map(Recipient, _list_roll_and_invitee_drafts(meeting, state)), *followers])
+    return deduplicate_recipients(
+        [*found, *map(Recipient, _list_roll_and_invitee_addressees(meeting, state)), *followers]
+    )
 
 
 def deduplicate_recipients(recipients: Iterable[Recipient]) -> list[Recipient]:

@@ -36,7 +36,7 @@ def list_meeting_bookings(rooms: Collection[int], first: datetime, last: datetim
     return [one for one in found if one.ends > first]
 
 
-def need_open(room: str, place_path: str, day: date) -> None:
+def require_room_open(room: str, place_path: str, day: date) -> None:
     """Refuse the name of a room that is closed on the given day.
 
     It would otherwise pass for a freely typed room name, and people would be invited there.
@@ -49,7 +49,7 @@ def need_open(room: str, place_path: str, day: date) -> None:
 def book_meeting_room(meeting: Meeting, room: str, starts_at: datetime, *, hours: int | None, now: datetime) -> None:
     """Assign the named facility to a meeting if it is free; a past meeting is not checked."""
     if starts_at > now and (room, starts_at) != (meeting.room, meeting.starts_at):
-        need_open(room, meeting.place_path, to_local_date(starts_at))
+        require_room_open(room, meeting.place_path, to_local_date(starts_at))
     if room != meeting.room or meeting.facility is None:  # a facility that got another name is still the one meant
         meeting.facility = bookings.find_room_by_name(room, meeting.place_path, to_local_date(starts_at))
     meeting.hours = min(hours or meeting.hours, LONGEST_HOURS)

@@ -52,7 +52,7 @@ def register(name: str, kind: RuleKind) -> None:
     _kinds.add(name, kind)
 
 
-def list_app_kinds() -> list[RuleKind]:
+def list_app_rule_kinds() -> list[RuleKind]:
     """Return the kinds of dated rules that apps have registered."""
     return list(_kinds.values())
 

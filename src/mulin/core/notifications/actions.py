@@ -88,7 +88,7 @@ def _load_contact_preferences(drafts: Iterable[Addressee]) -> dict[int, _Contact
     return found
 
 
-def _choose_channel_and_pace(
+def _choose_channel_and_frequency(
     draft: Addressee, known: dict[int, _ContactPreference], now: datetime, *, awaited: bool = False
 ) -> tuple[str, str]:
     """Choose an addressee's channel and frequency; an `awaited` message never gets the channel `none`."""
@@ -164,7 +164,7 @@ def route_notifications(messages: Sequence[tuple[Addressee, Notification]], now:
     known = _load_contact_preferences(draft for draft, _row in messages)
     for draft, row in messages:
         kind = kinds.get_notification_kind(row.kind)
-        row.way, pace = _choose_channel_and_pace(draft, known, now, awaited=kind.on_told is not None)
+        row.way, pace = _choose_channel_and_frequency(draft, known, now, awaited=kind.on_told is not None)
         pace = Pace.ONCE if kind.at_once else pace
         row.ready_at = now if row.way in MANUAL_CHANNELS else rules.compute_send_time(now, pace, row.needed_by)
 
@@ -181,7 +181,7 @@ def save_routed_notifications(messages: Sequence[tuple[Addressee, Notification]]
 def readdress_pending_notifications(draft: Addressee, *, now: datetime) -> None:
     """Redirect the pending notifications of a register number to the right person and that person's channel."""
     waiting = Notification.objects.filter(number=draft.number, done_at=None)
-    way, pace = _choose_channel_and_pace(draft, _load_contact_preferences([draft]), now)
+    way, pace = _choose_channel_and_frequency(draft, _load_contact_preferences([draft]), now)
     if way == Channel.NONE:
         waiting.update(person=draft.person, done_at=now, outcome=Notification.Outcome.LAPSED)
     else:
@@ -239,7 +239,9 @@ def encode_shown_message_ids(rows: Iterable[Notification]) -> str:
     return "-".join(row.uuid.hex[:SHORT_ID_LENGTH] for row in rows)
 
 
-def _mark_shown_messages_heard(rows: QuerySet[Notification], said: str, outcome: str, by: Viewer, now: datetime) -> int:
+def _mark_shown_messages_delivered(
+    rows: QuerySet[Notification], said: str, outcome: str, by: Viewer, now: datetime
+) -> int:
     """Mark the notifications that a page showed as delivered, even if expired since, but no later ones."""
     names = set(said.split("-"))
     unheard = rows.exclude(outcome__in=DELIVERED_OUTCOMES).order_by("pk")
@@ -259,7 +261,7 @@ def record_contact_attempt(*, numbers: Sequence[str], reached: bool, by: Viewer,
     hers = listed.filter(Q(number__in=numbers) | Q(person__in=set(named.values_list("person", flat=True)) - {None}))
     with transaction.atomic():
         if reached and said:
-            changed = _mark_shown_messages_heard(hers, said, Notification.Outcome.TOLD, by, now)
+            changed = _mark_shown_messages_delivered(hers, said, Notification.Outcome.TOLD, by, now)
         else:
             changed = hers.filter(done_at=None).update(tries=F("tries") + 1)
             if reached:
@@ -276,7 +278,7 @@ def mark_notifications_read(*, person: Person, said: str, by: Viewer, now: datet
     if str(person.uuid) != by.person:
         raise Http404
     rows = Notification.objects.filter(build_not_withheld_filter(by), person=person)
-    return _mark_shown_messages_heard(rows, said, Notification.Outcome.READ, by, now)
+    return _mark_shown_messages_delivered(rows, said, Notification.Outcome.READ, by, now)
 
 
 def close_pending_notifications(*, number: str, by: Viewer, now: datetime) -> None:
@@ -285,9 +287,9 @@ def close_pending_notifications(*, number: str, by: Viewer, now: datetime) -> No
     delivery_records.mark_pending_as_delivered(rows, outcome=Notification.Outcome.TOLD, by_ref=by.ref, now=now)
 
 
-def withdraw_news(*, number: str, about: str, now: datetime) -> None:
+def cancel_notifications_about(*, number: str, about: str, now: datetime) -> None:
     """Cancel the pending notifications about one subject for the recipient with this register number."""
-    delivery_records.lapse_waiting(Notification.objects.filter(number=number, about=about), now)
+    delivery_records.expire_pending_notifications(Notification.objects.filter(number=number, about=about), now)
 
 
 def expire_stale_notifications(*, now: datetime) -> int:
@@ -295,8 +297,8 @@ def expire_stale_notifications(*, now: datetime) -> int:
     waiting = Notification.objects.filter(done_at=None)
     old = Q(stale_at=None, at__lt=now - rules.MAX_PENDING_AGE) & ~Q(kind__in=kinds.list_awaited_kinds())
     rows = waiting.filter(old | Q(stale_at__lte=now))
-    dropped = delivery_records.lapse_waiting(rows, now) if rows.exists() else 0
+    dropped = delivery_records.expire_pending_notifications(rows, now) if rows.exists() else 0
     reworded = list(waiting.filter(RECIPIENT_NOT_DEPARTED, kind__in=kinds.list_reworded_kinds()))
-    return dropped + delivery_records.lapse_outdated_rows(
+    return dropped + delivery_records.expire_outdated_notifications(
         reworded, kinds.refresh_notification_wording(reworded, now), now
     )

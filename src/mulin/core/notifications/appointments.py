@@ -89,47 +89,56 @@ def register(*styles: DateWordingStyle) -> None:
         )
 
 
-def _dump_slot(slot: Slot | None) -> list[str] | None:
+def _serialize_time_slot(slot: Slot | None) -> list[str] | None:
     return [slot.starts.isoformat(), slot.ends.isoformat() if slot.ends else "", slot.place] if slot else None
 
 
-def _load_slot(stored: list[str] | None) -> Slot | None:
+def _deserialize_time_slot(stored: list[str] | None) -> Slot | None:
     if stored is None:
         return None
     starts, ends, place = stored
     return Slot(datetime.fromisoformat(starts), datetime.fromisoformat(ends) if ends else None, place)
 
 
-def _dump_date(key: str, date: DateBelief) -> list[Any]:
-    return [key, [_dump_slot(slot) for slot in date.known], _dump_slot(date.holds), date.why, date.back]
+def _serialize_date_belief(key: str, date: DateBelief) -> list[Any]:
+    return [
+        key,
+        [_serialize_time_slot(slot) for slot in date.known],
+        _serialize_time_slot(date.holds),
+        date.why,
+        date.back,
+    ]
 
 
-def _load_dates(row: Notification) -> dict[str, DateBelief]:
+def _load_date_beliefs(row: Notification) -> dict[str, DateBelief]:
     return {
-        key: DateBelief(tuple(map(_load_slot, known)), _load_slot(holds), why, back)
+        key: DateBelief(tuple(map(_deserialize_time_slot, known)), _deserialize_time_slot(holds), why, back)
         for key, known, holds, why, back in row.dates["dates"]
     }
 
 
-def _load_subject(row: Notification) -> AppointmentSubject:
+def _load_appointment_subject(row: Notification) -> AppointmentSubject:
     return AppointmentSubject(row.about, _styles[row.kind], row.dates["title"], row.link, row.dates["nothing_left"])
 
 
-def _word_subject_dates(
+def _compose_subject_date_message(
     subject: AppointmentSubject, dates: dict[str, DateBelief], now: datetime
 ) -> MessageWording | None:
     return compose_date_message(subject.style, subject.title, dates, now, nothing_left=subject.nothing_left)
 
 
 def _reword_date_messages(rows: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
-    return {row.pk: _word_subject_dates(_load_subject(row), _load_dates(row), now) for row in rows}
+    return {
+        row.pk: _compose_subject_date_message(_load_appointment_subject(row), _load_date_beliefs(row), now)
+        for row in rows
+    }
 
 
 def _list_date_messages_about(references: Collection[str]) -> QuerySet[Notification]:
     return Notification.objects.filter(about__in=references, kind__in=list(_styles))
 
 
-def _add_believed_slots(date: DateBelief, slots: Iterable[Slot | None]) -> DateBelief:
+def _add_slots_known_to_recipient(date: DateBelief, slots: Iterable[Slot | None]) -> DateBelief:
     return replace(date, known=tuple(dict.fromkeys((*date.known, *slots))))
 
 
@@ -146,33 +155,33 @@ class _RecipientDates:
     def absorb_message(self, row: Notification) -> None:
         """Merge one of the recipient's stored messages into this state; call it oldest first."""
         if row.outcome in DELIVERED_OUTCOMES:
-            self.heard |= {key: date.holds for key, date in _load_dates(row).items()}
+            self.heard |= {key: date.holds for key, date in _load_date_beliefs(row).items()}
         elif row.done_at is None:
             self.waiting.append(row)
             # A gateway that gave no answer may have sent it, and a link may have been opened.
             may_have_arrived = row.announced_at is not None
-            for key, stored in _load_dates(row).items():
-                date = _add_believed_slots(
+            for key, stored in _load_date_beliefs(row).items():
+                date = _add_slots_known_to_recipient(
                     stored, self.dates[key].known if key in self.dates else ()
                 )  # two merged records
-                self.dates[key] = _add_believed_slots(date, [date.holds]) if may_have_arrived else date
+                self.dates[key] = _add_slots_known_to_recipient(date, [date.holds]) if may_have_arrived else date
 
     def apply_date_change(self, change: DateChange, now: datetime) -> None:
         """Apply a date change, remembering every earlier time that the recipient may still think is valid."""
         date = self.dates.get(change.key) or DateBelief((change.before,), change.before)
         if self.subject.style.agreed and not any(slot and slot.over_at > now for slot in date.known):
-            date = _add_believed_slots(date, [date.holds])
+            date = _add_slots_known_to_recipient(date, [date.holds])
         if change.key in self.heard:
-            date = _add_believed_slots(date, [self.heard[change.key]])
+            date = _add_slots_known_to_recipient(date, [self.heard[change.key]])
         if change.in_doubt:
-            date = _add_believed_slots(date, [None])
+            date = _add_slots_known_to_recipient(date, [None])
         back = date.back or change.in_doubt or change.key in self.heard
         self.dates[change.key] = replace(date, holds=change.after, why=change.why, back=back)
         self.changed = True
 
     def build_message(self, now: datetime) -> Notification:
         """Build the recipient's new notification; with nothing to say it is created expired, to store the dates."""
-        wording, subject = _word_subject_dates(self.subject, self.dates, now), self.subject
+        wording, subject = _compose_subject_date_message(self.subject, self.dates, now), self.subject
         ahead = [slot for date in self.dates.values() for slot in date.slots if slot.over_at > now]
         details = MessageDetails(
             kind=DATE_KIND_PREFIX + subject.style.name,
@@ -185,7 +194,7 @@ class _RecipientDates:
             "title": subject.title,
             "nothing_left": subject.nothing_left,
             "first": min((slot.starts for slot in ahead), default=now).isoformat(),
-            "dates": [_dump_date(key, date) for key, date in self.dates.items()],
+            "dates": [_serialize_date_belief(key, date) for key, date in self.dates.items()],
         }
         if wording is None:
             row.done_at, row.outcome = now, LAPSED
@@ -206,7 +215,7 @@ def _load_recipient_dates(
     for row in rows.select_for_update(of=("self",)):
         key = (row.about, row.person_id or row.number)
         accounts.setdefault(
-            key, _RecipientDates(_get_message_addressee(row), row.app, _load_subject(row))
+            key, _RecipientDates(_get_message_addressee(row), row.app, _load_appointment_subject(row))
         ).absorb_message(row)
     return accounts
 
@@ -261,10 +270,10 @@ def _correct_superseded_message(row: Notification, now: datetime) -> None:
     later = list(hers.filter(pk__gt=row.pk).select_related("person").order_by("pk"))
     if not later or later[-1].outcome in DELIVERED_OUTCOMES:
         return
-    account = _RecipientDates(_get_message_addressee(later[-1]), later[-1].app, _load_subject(later[-1]))
+    account = _RecipientDates(_get_message_addressee(later[-1]), later[-1].app, _load_appointment_subject(later[-1]))
     for one in later:
-        account.dates |= _load_dates(one)
-    for key, told in _load_dates(row).items():
+        account.dates |= _load_date_beliefs(one)
+    for key, told in _load_date_beliefs(row).items():
         if key in account.dates:
             account.dates[key] = replace(account.dates[key], known=(told.holds,), back=True)
     account.waiting, account.changed = [one for one in later if one.done_at is None], True

@@ -221,13 +221,13 @@ def _sync_setback_row(watch: ArrangementWatch, one: Arrangement, now: datetime) 
     return row
 
 
-def _identify_recipient(message: Notification) -> int | str:
+def _get_recipient_key(message: Notification) -> int | str:
     return message.person_id or message.number
 
 
 def _list_invited_after_warning(warnings: list[Notification], link: str) -> set[int | str]:
     """Return the people who were sent an event's date after a warning about it, and may think it is lifted."""
-    warned_at = {_identify_recipient(message): message.done_at for message in warnings if message.done_at}
+    warned_at = {_get_recipient_key(message): message.done_at for message in warnings if message.done_at}
     theirs = Q(person__in={one.person_id for one in warnings}) | Q(number__in={one.number for one in warnings})
     dated = Notification.objects.filter(theirs, link=link, outcome__in=DELIVERED_OUTCOMES)
     dated = dated.filter(Q(kind__startswith=DATE_KIND_PREFIX) | Q(short__form=TemplateKind.DATE.value))
@@ -250,7 +250,7 @@ def _diff_setback_messages(row: Setback, one: Arrangement) -> tuple[list[int], l
         for message in found
         if message.outcome in DELIVERED_OUTCOMES or (not warning and message.announced_at and message.text != text)
     ]
-    knows = {_identify_recipient(message): message.text for message in heard}
+    knows = {_get_recipient_key(message): message.text for message in heard}
     if warning and knows and one.link:
         knows |= dict.fromkeys(_list_invited_after_warning(heard, one.link), "")
     people = sorted((person for person in one.people() if not (warning and person.left_on)), key=attrgetter("pk"))
@@ -263,13 +263,13 @@ def _diff_setback_messages(row: Setback, one: Arrangement) -> tuple[list[int], l
         *one.others(),
     ]:
         new = actions.build_notification(app, draft, about, text, details)
-        key = _identify_recipient(new)
+        key = _get_recipient_key(new)
         if wording and (warning or key in knows) and knows.get(key) != text:
             missing[key] = draft, new
     outdated = []
     for message in found:
         if message.done_at is None:
-            key = _identify_recipient(message)
+            key = _get_recipient_key(message)
             if key in missing and message.text == text:
                 del missing[key]
             else:
@@ -279,7 +279,7 @@ def _diff_setback_messages(row: Setback, one: Arrangement) -> tuple[list[int], l
 
 def _sync_setback_messages(row: Setback, one: Arrangement, now: datetime) -> None:
     outdated, missing = _diff_setback_messages(row, one)
-    delivery_records.lapse_waiting(Notification.objects.filter(pk__in=outdated), now)
+    delivery_records.expire_pending_notifications(Notification.objects.filter(pk__in=outdated), now)
     if missing:
         actions.save_routed_notifications(missing, now)
 

@@ -87,7 +87,7 @@ def _claim_for_sending(group: list[Notification], now: datetime) -> list[Notific
     last = {row.about: row.pk for row in fresh if row.pk in wanted and row.ready_at <= now}
     due = [row for row in fresh if row.pk <= last.get(row.about, 0)]
     rows = kinds.refresh_notification_wording(due, now)
-    delivery_records.lapse_outdated_rows(due, rows, now)
+    delivery_records.expire_outdated_notifications(due, rows, now)
     for row in rows:
         row.tries += 1
         row.ready_at = rules.compute_retry_time(now, row.tries)

@@ -51,16 +51,16 @@ def mark_pending_as_delivered(rows: QuerySet[Notification], *, outcome: str, by_
     if not waiting:
         return
     current = kinds.refresh_notification_wording(waiting, now)
-    lapse_outdated_rows(waiting, current, now)
+    expire_outdated_notifications(waiting, current, now)
     mark_notifications_delivered(current, outcome=outcome, by_ref=by_ref, now=now)
 
 
-def lapse_waiting(rows: QuerySet[Notification], now: datetime) -> int:
+def expire_pending_notifications(rows: QuerySet[Notification], now: datetime) -> int:
     """Mark the given notifications as expired if they are still pending, and return how many were."""
     return rows.filter(done_at=None).update(done_at=now, outcome=Notification.Outcome.LAPSED)
 
 
-def lapse_outdated_rows(rows: Sequence[Notification], current: Sequence[Notification], now: datetime) -> int:
+def expire_outdated_notifications(rows: Sequence[Notification], current: Sequence[Notification], now: datetime) -> int:
     """Expire the pending notifications that are not among `current`, and return how many there were."""
     stale = {row.pk for row in rows} - {row.pk for row in current}
-    return lapse_waiting(Notification.objects.filter(pk__in=stale), now) if stale else 0
+    return expire_pending_notifications(Notification.objects.filter(pk__in=stale), now) if stale else 0

@@ -44,7 +44,7 @@ def resolve_direct_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
         for row in rows
         if row.person
     }
-    found |= bare_names.find_contacts(wanted)
+    found |= bare_names.find_bare_name_contacts(wanted)
     for unit in Group.objects.select_related("place") if any(one.startswith(UNIT) for one in wanted) else ():
         if (number := _format_unit_number(unit)) in wanted:
             found[number] = Contact(unit.title, unit.place.title, unit.phone, unit.uuid)

@@ -70,7 +70,7 @@ def mark_told_by_worker(about: Sequence[str], *, by: Viewer, now: datetime) -> N
 def withdraw_pending_notes(about: Sequence[str], *, now: datetime, kind: str = "") -> None:
     """Cancel pending notifications about these references, optionally of one `kind`, except date messages."""
     rows = Notification.objects.filter(about__in=about).exclude(kind__startswith=DATE_KIND_PREFIX)
-    delivery_records.lapse_waiting(rows.filter(kind=kind) if kind else rows, now)
+    delivery_records.expire_pending_notifications(rows.filter(kind=kind) if kind else rows, now)
 
 
 def delete_notifications_about(about: Sequence[str]) -> None:

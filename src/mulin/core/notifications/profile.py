@@ -44,7 +44,7 @@ def _list_notifications(person: Person, viewer: Viewer, most: int) -> Iterator[H
         yield HistoryItem(row.at, OUTCOMES[row.outcome], text, str(CHANNEL_LABELS[row.way]))
 
 
-def _build_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.ProfileSection:
+def _build_notification_profile_section(person: Person, viewer: Viewer, _now: datetime) -> profile.ProfileSection:
     if not viewer.can("people.edit", person.place_path):
         return profile.ProfileSection()
     wish = gate.filter_visible(Wish.objects.filter(person=person), viewer, "read").first()
@@ -58,4 +58,4 @@ def _build_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.Pr
 def register_profile_sections() -> None:
     """Add notifications to the history and the profile of a resident's record."""
     history.register("notifications", _list_notifications, Topic.NOTICES)
-    profile.register("notifications", _build_profile)
+    profile.register("notifications", _build_notification_profile_section)

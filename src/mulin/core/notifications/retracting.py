@@ -21,7 +21,7 @@ def list_notifications_created_at(about: str, at: datetime) -> QuerySet[Notifica
 
 def retract_notifications(rows: QuerySet[Notification], *, text: str, now: datetime) -> int:
     """Cancel pending messages and send `text` to those who already got one; return how many they are."""
-    delivery_records.lapse_waiting(rows, now)
+    delivery_records.expire_pending_notifications(rows, now)
     got = rows.filter(outcome__in=DELIVERED_OUTCOMES).select_related("person").order_by("pk")
     heard = {row.person_id or row.number: row for row in got}
     for row in heard.values():

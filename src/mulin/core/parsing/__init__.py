@@ -27,7 +27,13 @@ from mulin.core.parsing.quantities import (
     parse_money,
     parse_percent,
 )
-from mulin.core.parsing.text import LONGEST, build_quoting_refusal, normalize_for_parsing, normalize_input, parse_uuid
+from mulin.core.parsing.text import (
+    LONGEST,
+    build_invalid_input_refusal,
+    normalize_for_parsing,
+    normalize_input,
+    parse_uuid,
+)
 from mulin.core.parsing.times import DAY_PART_PATTERN, ParsedTime, match_time_of_day, parse_time_of_day
 
 __all__ = [
@@ -40,7 +46,7 @@ __all__ = [
     "ZONE",
     "ParsedTime",
     "Quantity",
-    "build_quoting_refusal",
+    "build_invalid_input_refusal",
     "convert_chinese_numerals",
     "find_area_unit",
     "match_time_of_day",

@@ -46,7 +46,7 @@ def parse_amount(text: str, unit: str = "") -> int:
     """
     read = parsing.parse_counted_quantity(text, unit) if unit else parsing.parse_money(text)
     if not read.hundredths or read.rounded or (unit and _THOUSANDS.search(_strip_unit(text, unit))):
-        raise parsing.build_quoting_refusal(_("“%(text)s”看不出是多少，请像 8000 或 1.2万 这样写。"), text)
+        raise parsing.build_invalid_input_refusal(_("“%(text)s”看不出是多少，请像 8000 或 1.2万 这样写。"), text)
     return read.hundredths
 
 

@@ -92,12 +92,12 @@ def is_system_line(line: str) -> bool:
     return _SYSTEM.fullmatch(line.strip()) is not None
 
 
-def is_stamp(line: str) -> bool:
+def is_timestamp_line(line: str) -> bool:
     """Return whether a chat line holds only a time, with or without a date."""
     return _STAMP_ALONE.fullmatch(normalize_input(line)) is not None
 
 
-def _is_exact(found: re.Match[str]) -> bool:
+def _is_machine_timestamp(found: re.Match[str]) -> bool:
     """Return whether a timestamp has a year or seconds, which chat programs write and people do not."""
     return bool(found["year"] or found["late_year"] or found["second"])
 
@@ -106,18 +106,22 @@ def _match_message_header(line: str, *, any_name: bool = False) -> re.Match[str]
     if len(line) > 240 or _STAMP_ALONE.fullmatch(line):
         return None
     found = next((found for head in _HEADS if (found := head.fullmatch(line))), None)
-    if found is None and any_name and (found := _ANY_NAME_HEAD.fullmatch(line)) and not _is_exact(found):
+    if found is None and any_name and (found := _ANY_NAME_HEAD.fullmatch(line)) and not _is_machine_timestamp(found):
         return None
-    return None if found and not _is_exact(found) and _LABEL.fullmatch(found["name"]) else found
+    return None if found and not _is_machine_timestamp(found) and _LABEL.fullmatch(found["name"]) else found
 
 
-def read_speaker(line: str) -> str:
+def parse_speaker_name(line: str) -> str:
     """Return the speaker's name from a message header with a full timestamp, or "" for any other line."""
     found = _match_message_header(normalize_input(line))
-    return _WECOM.sub("", found["name"]) if found and _is_exact(found) and not found.groupdict().get("words") else ""
+    return (
+        _WECOM.sub("", found["name"])
+        if found and _is_machine_timestamp(found) and not found.groupdict().get("words")
+        else ""
+    )
 
 
-def _split_lines(text: str) -> tuple[list[str], set[int]]:
+def _split_chat_lines(text: str) -> tuple[list[str], set[int]]:
     """Return a pasted chat's non-blank lines, and the positions of those that begin a paragraph.
 
     The desktop program puts the name on one line and the time on the next; these two are joined.
@@ -129,9 +133,11 @@ def _split_lines(text: str) -> tuple[list[str], set[int]]:
     if 0 not in stamps and all(re.fullmatch(f"{_NAME}:?", normalize_input(lines[at - 1])) for at in stamps):
         joined = set(stamps)
     else:
-        joined = {at for at, found in stamps.items() if at and _is_exact(found) and (begins[at - 1] or 1 in stamps)} - {
-            at + 1 for at in stamps
-        }
+        joined = {
+            at
+            for at, found in stamps.items()
+            if at and _is_machine_timestamp(found) and (begins[at - 1] or 1 in stamps)
+        } - {at + 1 for at in stamps}
     kept = [at for at in range(len(lines)) if at not in joined]
     return (
         [f"{lines[at]} {lines[at + 1]}" if at + 1 in joined else lines[at] for at in kept],
@@ -147,7 +153,7 @@ def _parse_speaker_line(line: str, *, inline: bool) -> ChatMessage | None:
     return ChatMessage(found["name"], lines=[found["words"]] if inline else [])
 
 
-def _get_layout(found: re.Match[str]) -> str:
+def _get_date_layout(found: re.Match[str]) -> str:
     """Return the layout of a message header's date with its digits zeroed: 0-0 or 0月0."""
     return re.sub(r"\d+", "0", found.string[found.start("year" if found["year"] else "month") : found.end("day")])
 
@@ -161,14 +167,16 @@ def _find_message_headers(lines: list[str], begins: set[int]) -> dict[int, re.Ma
     heads: dict[int, re.Match[str]] = {}
     last: re.Match[str] | None = None
     for at, line in enumerate(lines):
-        found = _match_message_header(normalize_input(line), any_name=at in begins or bool(last and _is_exact(last)))
+        found = _match_message_header(
+            normalize_input(line), any_name=at in begins or bool(last and _is_machine_timestamp(last))
+        )
         if found is None:
             continue
-        dated_alike = last and last["month"] and found["month"] and _get_layout(found) == _get_layout(last)
+        dated_alike = last and last["month"] and found["month"] and _get_date_layout(found) == _get_date_layout(last)
         follows_head = last and at - 1 in heads and not last.groupdict().get("words")
         differs = last and at not in begins and (last["year"] or (last["month"] and found["month"]))
         has_text = found.groupdict().get("words") or at + 1 < len(lines)
-        if dated_alike or (has_text and (_is_exact(found) or not (follows_head or differs))):
+        if dated_alike or (has_text and (_is_machine_timestamp(found) or not (follows_head or differs))):
             heads[at] = last = found
     return heads
 
@@ -220,7 +228,7 @@ def _parse_untimed_messages(lines: list[str], begins: set[int], now: datetime) -
         elif found := _STAMP_ALONE.fullmatch(normalize_input(line)):
             since = _parse_chat_timestamp(found, None, now)
         elif (begun := _parse_speaker_line(line, inline=inline)) and not (
-            spaced and at != named[0] and at not in begins and not is_stamp(lines[at - 1])
+            spaced and at != named[0] and at not in begins and not is_timestamp_line(lines[at - 1])
         ):
             begun.at = since
             messages.append(begun)
@@ -237,7 +245,7 @@ def parse_chat_messages(text: str, now: datetime) -> list[ChatMessage]:
     [('王阿姨', '20 09:12', '灯坏了\n三天了'), ('小李', '20 09:15', '收到')]
     """
     require(len(text) <= LONGEST, _("一次最多粘贴 %(n)s 个字。") % {"n": LONGEST})
-    lines, begins = _split_lines(text)
+    lines, begins = _split_chat_lines(text)
     heads = _find_message_headers(lines, begins)
     messages = _parse_timestamped_messages(lines, heads, now) if heads else _parse_untimed_messages(lines, begins, now)
     require(len(messages) <= MOST_MESSAGES, _("一次最多粘贴 %(n)s 条消息。") % {"n": MOST_MESSAGES})

@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core.parsing.numerals import convert_chinese_numerals
-from mulin.core.parsing.text import build_quoting_refusal, normalize_for_parsing
+from mulin.core.parsing.text import build_invalid_input_refusal, normalize_for_parsing
 from mulin.core.parsing.times import DAY_PART_PATTERN, ROUGH_TIME, ParsedTime, build_am_pm_refusal, match_time_of_day
 from mulin.core.refusals import Refusal
 
@@ -79,17 +79,17 @@ def _parse_leading_date(text: str) -> tuple[date, str]:
     found = next((found for form in _DAYS if (found := form.match(written))), None)
     if found is None:
         other = _("看不懂日期“%(text)s”。请像 2026-11-03 这样写。")
-        raise build_quoting_refusal(next((why for form, why in _NO_DAY if form.fullmatch(written)), other), text)
+        raise build_invalid_input_refusal(next((why for form, why in _NO_DAY if form.fullmatch(written)), other), text)
     if found["day"] is None:
-        raise build_quoting_refusal(_("“%(text)s”没有写是哪一天，请像 2026-11-03 这样写。"), text)
+        raise build_invalid_input_refusal(_("“%(text)s”没有写是哪一天，请像 2026-11-03 这样写。"), text)
     try:
         read = date(int(found["year"]), int(found["month"]), int(found["day"]))
     except ValueError as error:
-        raise build_quoting_refusal(_("没有“%(text)s”这一天，请核对。"), text) from error
+        raise build_invalid_input_refusal(_("没有“%(text)s”这一天，请核对。"), text) from error
     if read.year not in YEARS:
-        raise build_quoting_refusal(_("请核对“%(text)s”的年份。"), text)
+        raise build_invalid_input_refusal(_("请核对“%(text)s”的年份。"), text)
     if weekday and "一二三四五六日".index(weekday[1].replace("天", "日")) != read.weekday():
-        raise build_quoting_refusal(_("“%(text)s”的日期和星期对不上，请核对。"), text)
+        raise build_invalid_input_refusal(_("“%(text)s”的日期和星期对不上，请核对。"), text)
     return read, written[found.end() :].strip()
 
 
@@ -123,7 +123,7 @@ def parse_typed_datetime(text: str, *, twenty_four: bool = False) -> datetime:
     begun, rest = _parse_leading_date(text)
     found = _parse_time_and_zone(rest) if rest else (ParsedTime(timedelta(), certain=True), ZONE)
     if found is None:
-        raise build_quoting_refusal(_("看不懂时间“%(text)s”。请像 2026-11-03 08:05 这样写。"), text)
+        raise build_invalid_input_refusal(_("看不懂时间“%(text)s”。请像 2026-11-03 08:05 这样写。"), text)
     read, zone = found
     if read.doubtful and (read.spoken or not twenty_four):
         raise build_am_pm_refusal(read, text)
@@ -147,7 +147,7 @@ def parse_typed_date(text: str) -> date:
     begun, rest = _parse_leading_date(text)
     found = _parse_time_and_zone(rest) if rest else None
     if rest and found is None and not re.fullmatch(DAY_PART_PATTERN, rest):
-        raise build_quoting_refusal(_("看不懂日期“%(text)s”。请像 2026-11-03 这样写。"), text)
+        raise build_invalid_input_refusal(_("看不懂日期“%(text)s”。请像 2026-11-03 这样写。"), text)
     return begun if found is None or found[1] is ZONE else parse_typed_datetime(text).date()
 
 
@@ -171,7 +171,7 @@ def parse_birth_year(text: str) -> int:
     if not found and re.match(r"\d{8}(?!\d)|\d{4}\D", written):
         read = parse_typed_date(written).year
     if read not in YEARS:
-        raise build_quoting_refusal(_("看不懂出生年份“%(text)s”。请写四位数字，像 1944 这样；不写年龄。"), text)
+        raise build_invalid_input_refusal(_("看不懂出生年份“%(text)s”。请写四位数字，像 1944 这样；不写年龄。"), text)
     return read
 
 
@@ -189,8 +189,10 @@ def parse_date_range(text: str) -> tuple[date, date]:
         with suppress(Refusal):
             found.add((parse_typed_date(written[: mark.start()]), parse_typed_date(written[mark.end() :])))
     if len(found) != 1:
-        raise build_quoting_refusal(_("看不懂期限“%(text)s”。起止两天都请写全，像 2024-01-01至2028-12-31 这样。"), text)
+        raise build_invalid_input_refusal(
+            _("看不懂期限“%(text)s”。起止两天都请写全，像 2024-01-01至2028-12-31 这样。"), text
+        )
     first, last = found.pop()
     if last < first:
-        raise build_quoting_refusal(_("“%(text)s”的结束日在开始日之前，请核对。"), text)
+        raise build_invalid_input_refusal(_("“%(text)s”的结束日在开始日之前，请核对。"), text)
     return first, last

@@ -7,7 +7,7 @@ from fractions import Fraction
 
 from django.utils.translation import gettext as _
 
-from mulin.core.parsing.text import LONGEST, build_quoting_refusal, normalize_for_parsing
+from mulin.core.parsing.text import LONGEST, build_invalid_input_refusal, normalize_for_parsing
 
 _SPOKEN = "零〇○一二三四五六七八九两"
 _RECEIPT = "壹贰貳叁參肆伍陆陸柒捌玖拾佰仟萬億兩"
@@ -125,5 +125,5 @@ def parse_int(text: str) -> int:
     unsigned = written[1:] if written[:1] in {"+", "-"} else written
     value = parse_number(unsigned)
     if value is None or value.denominator != 1 or value >= 10**15 or _NOT_A_COUNT.search(unsigned):
-        raise build_quoting_refusal(_("“%(text)s”不是整数。请只写数字，像 12 这样。"), text)
+        raise build_invalid_input_refusal(_("“%(text)s”不是整数。请只写数字，像 12 这样。"), text)
     return -int(value) if written[0] == "-" else int(value)

@@ -8,7 +8,7 @@ from collections.abc import Container
 from django.utils.translation import gettext as _
 
 from mulin.core.parsing.numerals import convert_chinese_numerals
-from mulin.core.parsing.text import LONGEST, build_quoting_refusal, normalize_for_parsing, normalize_input
+from mulin.core.parsing.text import LONGEST, build_invalid_input_refusal, normalize_for_parsing, normalize_input
 from mulin.core.refusals import Refusal
 
 _MOBILE = re.compile(r"1[3-9][0-9]{9}")
@@ -63,7 +63,7 @@ def clean_phone_number(text: str, stored: Container[str] = ()) -> str:
             _("手机号码是 11 位，“%(text)s”有 %(n)s 位，请核对。") % {**said, "n": len(extract_phone_digits(own))}
         )
     if not _is_possible_phone_number(own):
-        raise build_quoting_refusal(_("没有“%(text)s”这样的电话号码，请核对位数和区号。"), kept)
+        raise build_invalid_input_refusal(_("没有“%(text)s”这样的电话号码，请核对位数和区号。"), kept)
     return kept
 
 

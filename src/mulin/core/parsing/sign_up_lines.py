@@ -68,7 +68,7 @@ _AND = re.compile(r"[、,/&+]|(?<=[一-鿿]{2}) ?[和与跟及] ?(?=[一-鿿]{2}
 
 
 @dataclass(frozen=True)
-class Party:
+class SignUpParty:
     """The people signed up by one line; `words` are names and nicknames, and `doubt` is why to ask a worker.
 
     `names` are those of the words that look like whole names, if there are several.
@@ -84,41 +84,43 @@ class Party:
     withdrawn: bool = False
 
 
-def _take(pattern: re.Pattern[str], text: str) -> tuple[re.Match[str] | None, str]:
+def _extract_match(pattern: re.Pattern[str], text: str) -> tuple[re.Match[str] | None, str]:
     """Return a pattern's first match, and the text without it."""
     found = pattern.search(text)
     return found, f"{text[: found.start()]} {text[found.end() :]}" if found else text
 
 
-def _read_counts(found: re.Match[str] | None) -> int:
+def _sum_matched_numbers(found: re.Match[str] | None) -> int:
     return sum(int(numerals.convert_chinese_numerals(count)) for count in found.groups() if count) if found else 0
 
 
-def _read_size(text: str) -> tuple[int, str]:
+def _extract_party_size(text: str) -> tuple[int, str]:
     """Return the party's size and the remaining text; a stated total wins over the sum of its parts."""
-    family, text = _take(_ADULTS_AND_CHILDREN, text)
-    more, text = _take(_MORE, text)
-    pair, text = _take(_PAIR, text)
-    total, text = _take(_TOTAL, text)
+    family, text = _extract_match(_ADULTS_AND_CHILDREN, text)
+    more, text = _extract_match(_MORE, text)
+    pair, text = _extract_match(_PAIR, text)
+    total, text = _extract_match(_TOTAL, text)
     if total is None:
-        total, text = _take(re.compile(r"(?<![\w.:-])([1-9])(?![\w.:-])"), text)
-    return _read_counts(total) or _read_counts(family) or 1 + _read_counts(more) + bool(pair), text
+        total, text = _extract_match(re.compile(r"(?<![\w.:-])([1-9])(?![\w.:-])"), text)
+    return _sum_matched_numbers(total) or _sum_matched_numbers(family) or 1 + _sum_matched_numbers(more) + bool(
+        pair
+    ), text
 
 
-def is_like_a_name(word: str) -> bool:
+def looks_like_full_name(word: str) -> bool:
     """Return whether a word is a common Chinese surname followed by one or two characters."""
     return _NAME.fullmatch(word) is not None
 
 
-def begins_like_a_name(word: str) -> bool:
+def starts_with_surname(word: str) -> bool:
     """Return whether a word begins with a common Chinese surname and at least one more character."""
     return _NAME.match(word) is not None
 
 
-def _take_door(text: str) -> tuple[str, str]:
+def _extract_door(text: str) -> tuple[str, str]:
     """Return the door in a text and the remaining text, also removing a repetition of it from a nickname."""
-    door, text = _take(_DOOR, text)
-    again, rest = _take(_DOOR, text)
+    door, text = _extract_match(_DOOR, text)
+    again, rest = _extract_match(_DOOR, text)
     if (
         door
         and again
@@ -129,7 +131,7 @@ def _take_door(text: str) -> tuple[str, str]:
     return door[0].strip() if door else "", text
 
 
-def _read_words(text: str) -> tuple[tuple[str, ...], bool]:
+def _split_name_words(text: str) -> tuple[tuple[str, ...], bool]:
     """Return a sign-up line's words, and whether they are several names joined by 、 or 和."""
     text = _SPACED_NAME.sub(r"\1\2\3", _FILLER.sub(" ", text))
     parts = [part.strip() for part in _AND.split(text) if part.strip()]
@@ -139,27 +141,29 @@ def _read_words(text: str) -> tuple[tuple[str, ...], bool]:
     return tuple(dict.fromkeys(_WORD.findall(text))), False
 
 
-def read_party(line: str) -> Party:
+def parse_sign_up_line(line: str) -> SignUpParty:
     """Parse one line of a chat sign-up list, or a group nickname.
 
-    >>> party = read_party("5幢302 王阿姨🌹 2人 138 0000 1234")
+    >>> party = parse_sign_up_line("5幢302 王阿姨🌹 2人 138 0000 1234")
     >>> party.words, party.door, party.phone, party.size
     (('王阿姨',), '5幢302', '13800001234', 2)
     """
     text = normalize_input(line.replace("➕", "+"))[:LONGEST_LINE]
-    phone, text = _take(_PHONE, _GLUED_PHONE.sub(" ", text) if re.search(r"(?<!\d)\d{14,15}(?!\d)", text) else text)
+    phone, text = _extract_match(
+        _PHONE, _GLUED_PHONE.sub(" ", text) if re.search(r"(?<!\d)\d{14,15}(?!\d)", text) else text
+    )
     number = phones.extract_phone_digits(phone[0]) if phone and phones.looks_like_phone_number(phone[0]) else ""
-    door, text = _take_door(_AGE.sub(" ", _BROKEN_PHONE.sub(" ", _PHONE.sub(" ", text))))
-    size, text = _read_size(re.sub(r"(?<!\d)1[3-9]\d$", "", text))  # what is left of 138…
-    withdrawn, text = _take(_WITHDRAWN, text)
-    words, listed = _read_words(text)
+    door, text = _extract_door(_AGE.sub(" ", _BROKEN_PHONE.sub(" ", _PHONE.sub(" ", text))))
+    size, text = _extract_party_size(re.sub(r"(?<!\d)1[3-9]\d$", "", text))  # what is left of 138…
+    withdrawn, text = _extract_match(_WITHDRAWN, text)
+    words, listed = _split_name_words(text)
     names = tuple(word for word in words if _NAME.fullmatch(word))
     doubt = ""
     if said := withdrawn or _PLACEHOLDER.search(text):
         doubt = _("写着“%(word)s”。") % {"word": said[0]}
     elif re.search(r"(?<![A-Za-z\d])\d", text):
         doubt = _("有数字没有看懂，请核对门牌和人数。")
-    return Party(
+    return SignUpParty(
         words,
         door,
         number,

@@ -9,7 +9,7 @@ from itertools import pairwise
 from django.utils.translation import gettext as _
 
 from mulin.core.parsing import chats, numerals
-from mulin.core.parsing.sign_up_lines import LONGEST_LINE, SPOKEN, Party, is_like_a_name, read_party
+from mulin.core.parsing.sign_up_lines import LONGEST_LINE, SPOKEN, SignUpParty, looks_like_full_name, parse_sign_up_line
 from mulin.core.parsing.text import normalize_input
 from mulin.core.refusals import require
 
@@ -56,7 +56,7 @@ class SignUpLine:
 
     number: int | None
     text: str
-    party: Party
+    party: SignUpParty
     begins_list: bool = False  # the numbers start again here
 
 
@@ -69,7 +69,7 @@ class SignUpList:
 
 
 @dataclass
-class _Line:
+class _PastedLine:
     """A pasted line as `written`, and as `text` without its number; `aside` marks one that is no sign-up."""
 
     written: str
@@ -86,13 +86,15 @@ class _Line:
     @property
     def is_personal(self) -> bool:
         """Whether the line has a door, a telephone number, or little more than a name."""
-        party = read_party(self.text)
-        return self.has_door or bool(party.phone) or (len(party.words) < 3 and any(map(is_like_a_name, party.words)))
+        party = parse_sign_up_line(self.text)
+        return (
+            self.has_door or bool(party.phone) or (len(party.words) < 3 and any(map(looks_like_full_name, party.words)))
+        )
 
     @property
     def has_door(self) -> bool:
         """Whether the line has a building and a door; a number alone may be a sum or a year."""
-        return bool(re.search(r"\d\D+\d{3}", read_party(self.text).door))
+        return bool(re.search(r"\d\D+\d{3}", parse_sign_up_line(self.text).door))
 
 
 def _split_run_on_entries(line: str) -> list[str]:
@@ -109,7 +111,7 @@ def _split_run_on_entries(line: str) -> list[str]:
     return [line[start:end].strip() for start, end in pairwise([*cuts, len(line)])]
 
 
-def _split_numbers(written: list[str]) -> list[_Line]:
+def _split_off_line_numbers(written: list[str]) -> list[_PastedLine]:
     """Split the list number off each line; in "5 201" the 5 is a building unless the previous number is 4."""
     lines, last = [], 0
     for line in written:
@@ -117,13 +119,13 @@ def _split_numbers(written: list[str]) -> list[_Line]:
         found = None if _NO_NUMBER.match(text) else _NUMBER.match(text)
         number = int(numerals.convert_chinese_numerals(found[1] or found[2])) if found else None
         if found is None or number is None or (_NUMBER_OR_DOOR.match(text) and number != last + 1):
-            lines.append(_Line(line, None, text))
+            lines.append(_PastedLine(line, None, text))
         else:
-            lines.append(_Line(line, last := number, text[found.end() :].lstrip(" .、,")))
+            lines.append(_PastedLine(line, last := number, text[found.end() :].lstrip(" .、,")))
     return lines
 
 
-def _list_speakers(lines: list[_Line]) -> dict[int, str]:
+def _find_message_speakers(lines: list[_PastedLine]) -> dict[int, str]:
     """Return speakers' names by the position of their message header, and mark headers as no sign-ups."""
     loose = {at: line for at, line in enumerate(lines) if line.number is None}
     named = {
@@ -133,21 +135,21 @@ def _list_speakers(lines: list[_Line]) -> dict[int, str]:
     }
     speakers = named if 0 in named and len(named) > 1 else {}
     for at, line in loose.items():
-        if name := chats.read_speaker(line.text):
+        if name := chats.parse_speaker_name(line.text):
             speakers[at] = name
         elif (
             at - 1 in loose
-            and chats.is_stamp(line.text)
-            and (name := chats.read_speaker(f"{lines[at - 1].text} {line.text}"))
+            and chats.is_timestamp_line(line.text)
+            and (name := chats.parse_speaker_name(f"{lines[at - 1].text} {line.text}"))
         ):
             speakers[at], lines[at - 1].aside = name, True
-        line.aside = at in speakers or chats.is_stamp(line.text)
+        line.aside = at in speakers or chats.is_timestamp_line(line.text)
     return speakers
 
 
-def _mark_messages(lines: list[_Line]) -> None:
+def _mark_chat_messages(lines: list[_PastedLine]) -> None:
     """Mark system notices as no sign-ups, and prefix a message such as 我也去 with its speaker's name."""
-    speakers = _list_speakers(lines)
+    speakers = _find_message_speakers(lines)
     for at, line in enumerate(lines):
         if line.number is not None or line.aside:
             continue
@@ -157,10 +159,10 @@ def _mark_messages(lines: list[_Line]) -> None:
             line.text, line.unsure = f"{speakers[at - 1]} {line.text}", not _COMING.search(line.text)
 
 
-def _split_runs(lines: list[_Line]) -> list[tuple[list[_Line], list[_Line]]]:
+def _split_numbered_runs(lines: list[_PastedLine]) -> list[tuple[list[_PastedLine], list[_PastedLine]]]:
     """Split pasted lines where the numbering restarts, pairing each numbered run with the lines above it."""
-    runs: list[tuple[list[_Line], list[_Line]]] = []
-    loose: list[_Line] = []
+    runs: list[tuple[list[_PastedLine], list[_PastedLine]]] = []
+    loose: list[_PastedLine] = []
     last = 0
     for line in lines:
         if line.number is None:
@@ -177,12 +179,12 @@ def _split_runs(lines: list[_Line]) -> list[tuple[list[_Line], list[_Line]]]:
     return runs
 
 
-def _continue_lines(run: list[_Line]) -> None:
+def _join_continuation_lines(run: list[_PastedLine]) -> None:
     """Join to a sign-up the lines below it that only add a door, phone or party size, or fill an empty number."""
     above = None
     for line in list(run):
         if above and line.number is None and not (line.aside or above.aside or line.is_sentence):
-            said, more = read_party(above.text), read_party(line.text)
+            said, more = parse_sign_up_line(above.text), parse_sign_up_line(line.text)
             adds = (more.door or more.phone or more.size > 1) and not (more.words or more.doubt)
             repeats = (more.door and said.door) or (more.phone and said.phone) or line.text.startswith("+")
             if not above.text or (adds and not repeats):
@@ -192,7 +194,7 @@ def _continue_lines(run: list[_Line]) -> None:
         above = line
 
 
-def _are_rules(above: list[_Line], run: list[_Line]) -> bool:
+def _is_list_of_rules(above: list[_PastedLine], run: list[_PastedLine]) -> bool:
     """Return whether a numbered run of lines lists an event's rules rather than sign-ups."""
     numbered = [line for line in run if line.number is not None and line.text]
     if any(line.is_personal and not line.is_sentence for line in numbered):
@@ -202,7 +204,7 @@ def _are_rules(above: list[_Line], run: list[_Line]) -> bool:
     )
 
 
-def _mark_heading(above: list[_Line], run: list[_Line], *, first: bool) -> None:
+def _mark_heading_lines(above: list[_PastedLine], run: list[_PastedLine], *, first: bool) -> None:
     """Mark the heading of a numbered run as no sign-up; a line with a door may be a sign-up anywhere."""
     missing = (run[0].number or 1) - 1 if run else 0  # whoever wrote above number 3 may be 1 and 2
     for at, line in enumerate(reversed(above)):
@@ -215,11 +217,11 @@ def _mark_heading(above: list[_Line], run: list[_Line], *, first: bool) -> None:
             first = False
 
 
-def _list_entries(lines: list[_Line]) -> list[SignUpLine]:
+def _build_sign_up_lines(lines: list[_PastedLine]) -> list[SignUpLine]:
     entries = []
     for line in lines:
         if not line.aside:
-            party = read_party(line.text)
+            party = parse_sign_up_line(line.text)
             if (line.unsure or line.is_sentence) and not party.withdrawn:
                 party = replace(party, doubt=_("像是一句说明，可能不是报名。"))
             entries.append(SignUpLine(line.number, line.text[:LONGEST_LINE], party))
@@ -243,23 +245,23 @@ def parse_sign_up_list(text: str) -> SignUpList:
         for part in _split_run_on_entries(line.strip())
     ]
     require(len(written) <= MOST_LINES, _("一次最多粘贴 %(n)s 行。") % {"n": MOST_LINES})
-    lines = _split_numbers(written)
-    _mark_messages(lines)
+    lines = _split_off_line_numbers(written)
+    _mark_chat_messages(lines)
     entries: list[SignUpLine] = []
-    runs, heading = _split_runs(lines), set[str]()
+    runs, heading = _split_numbered_runs(lines), set[str]()
     for at, (above, run) in enumerate(runs):
         for line in [*above, *run]:
             line.aside |= bool(_EXAMPLE.match(line.text)) or (line.number is None and line.text in heading)
-        _continue_lines(run)
-        _mark_heading(above, run, first=not entries)
-        rules = at + 1 < len(runs) and _are_rules(above, run)
+        _join_continuation_lines(run)
+        _mark_heading_lines(above, run, first=not entries)
+        rules = at + 1 < len(runs) and _is_list_of_rules(above, run)
         heading |= {line.text for line in above if line.aside}
         earlier = {entry.text for entry in entries}
         is_copy = 2 * sum(line.text in earlier for line in run) > len(earlier)
         for line in run:
             line.aside |= not line.text or (is_copy and line.text in earlier) or (rules and not line.has_door)
-        further = _list_entries(run)
+        further = _build_sign_up_lines(run)
         if earlier and further and not is_copy:
             further[0] = replace(further[0], begins_list=True)
-        entries += [*_list_entries(above), *further]
+        entries += [*_build_sign_up_lines(above), *further]
     return SignUpList(tuple(entries), tuple(line.written for line in lines if line.aside))

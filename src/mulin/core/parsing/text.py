@@ -37,11 +37,11 @@ def normalize_for_parsing(text: str, longest: int = LONGEST) -> str:
     """Return the `normalize_input` text in lower case, refusing one that is too long to be a single value."""
     short = " ".join(text.split())
     if len(short) > longest:
-        raise build_quoting_refusal(_("“%(text)s…”太长了，这里只写一项。"), short)
+        raise build_invalid_input_refusal(_("“%(text)s…”太长了，这里只写一项。"), short)
     return normalize_input(short).lower()
 
 
-def build_quoting_refusal(why: str | Promise, text: str) -> Refusal:
+def build_invalid_input_refusal(why: str | Promise, text: str) -> Refusal:
     """Build a refusal whose message quotes the start of the input as `%(text)s`."""
     return Refusal(str(why) % {"text": " ".join(text.split())[:QUOTED]})
 

@@ -9,7 +9,7 @@ from datetime import datetime, time, timedelta
 from django.utils.translation import gettext as _
 
 from mulin.core.parsing.numerals import convert_chinese_numerals
-from mulin.core.parsing.text import build_quoting_refusal, normalize_for_parsing
+from mulin.core.parsing.text import build_invalid_input_refusal, normalize_for_parsing
 from mulin.core.refusals import Refusal
 
 HALF_DAY, WHOLE_DAY = timedelta(hours=12), timedelta(days=1)
@@ -108,9 +108,9 @@ def parse_time_of_day(text: str, *, twenty_four: bool = False) -> time:
     """
     read = match_time_of_day(normalize_for_parsing(text))
     if read is None:
-        raise build_quoting_refusal(_("看不懂时间“%(text)s”。请像 08:05 这样写。"), text)
+        raise build_invalid_input_refusal(_("看不懂时间“%(text)s”。请像 08:05 这样写。"), text)
     if read.after_midnight == WHOLE_DAY:
-        raise build_quoting_refusal(_("“%(text)s”是第二天的零点，请写 00:00。"), text)
+        raise build_invalid_input_refusal(_("“%(text)s”是第二天的零点，请写 00:00。"), text)
     if read.doubtful and (read.spoken or not twenty_four):
         raise build_am_pm_refusal(read, text)
     return read.time

@@ -122,7 +122,7 @@ def record_return(people: Iterable[Person], *, by: Viewer, now: datetime) -> Non
     undo_departures(Departure.objects.filter(person__in=list(people)), by=by, now=now, mistake=False)
 
 
-def find_unended_rows(link: PersonLink, now: datetime) -> QuerySet[Any] | None:
+def find_active_rows_of_departed(link: PersonLink, now: datetime) -> QuerySet[Any] | None:
     """Return the rows of a foreign key that are still active though their person left; None if they may stay."""
     if link.running is None or link.died is not OnDeparture.ENDS:
         return None
@@ -137,7 +137,7 @@ def end_rows_of_departed_people(*, now: datetime) -> None:
     keys: set[int] = set()
     for part in life_events.list_life_event_handlers().values():
         for link in part.links if part.end else ():
-            if (rows := find_unended_rows(link, now)) is not None:
+            if (rows := find_active_rows_of_departed(link, now)) is not None:
                 keys.update(rows.values_list(link.column, flat=True))
     for key in sorted(keys):
         with transaction.atomic():

@@ -125,7 +125,7 @@ def list_guests() -> QuerySet[Person]:
     return Person.with_guests.filter(guest=True)
 
 
-def exclude_active(rows: QuerySet[Person], since: datetime) -> QuerySet[Person]:
+def exclude_active_guests(rows: QuerySet[Person], since: datetime) -> QuerySet[Person]:
     """Exclude the guests who took part in something, in any app, that ended after a moment."""
     for find_keys in _activity_sources.values():
         rows = rows.exclude(pk__in=find_keys(since))

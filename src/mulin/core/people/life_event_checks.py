@@ -32,7 +32,7 @@ def _find_departure_and_merge_problems() -> Iterator[tuple[Finding, bool]]:
     settled -= set(Merge.objects.filter(one_of_each=False).values_list("other__merged_into__uuid", flat=True))
     for link in life_events.list_person_links():
         whose = f"{link.column}__uuid"
-        if (rows := departures.find_unended_rows(link, now)) is not None:
+        if (rows := departures.find_active_rows_of_departed(link, now)) is not None:
             for uuid in sorted(set(rows.values_list(whose, flat=True))):
                 yield _build_person_finding(uuid, f"已迁出或去世，{link.key} 里还有没结束的记录"), uuid in recorded
         if link.once and link.running is not None:

@@ -37,7 +37,7 @@ from mulin.core.workbench import (
 
 ROWS = 25
 LEFT = "left"
-ROUNDS = {  # what a list can become; the pages are those of care
+VISIT_ROUND_KINDS = {  # what a list can become; the pages are those of care
     "visit": (gettext_lazy("安排走访"), "calendar-days"),
     "call": (gettext_lazy("逐个打电话"), "phone"),
     "pairing": (gettext_lazy("列为结对候选"), "hand-heart"),
@@ -105,7 +105,7 @@ def _build_bulk_actions(viewer: Viewer) -> dict[str, BulkAction]:
         return {}
     return {
         kind: BulkAction(label, href=reverse("care:new_round", args=[kind]), icon=icon)
-        for kind, (label, icon) in ROUNDS.items()
+        for kind, (label, icon) in VISIT_ROUND_KINDS.items()
     }
 
 

@@ -13,7 +13,7 @@ from mulin.core.people.models import SENSITIVE, Mark, Person
 from mulin.core.people.sensitive_reads import authorize_sensitive_read, split_into_batches
 from mulin.core.records.days import to_local_date
 
-WARNING = timedelta(days=14)  # how long before its day a check becomes a task
+REVIEW_LEAD_TIME = timedelta(days=14)  # how long before its day a check becomes a task
 
 
 def read_resident_marks(
@@ -48,6 +48,6 @@ def build_mark_subquery(*kinds: str, viewer: Viewer, on: date, person: str = "pk
 def list_marks_due_for_review(viewer: Viewer, now: datetime) -> QuerySet[Mark]:
     """Return current residents' marks that are due for review soon, unless they end before then."""
     today = to_local_date(now)
-    rows = gate.filter_visible(Mark.objects.in_use().filter(check_due_on__lte=today + WARNING), viewer, "list")
+    rows = gate.filter_visible(Mark.objects.in_use().filter(check_due_on__lte=today + REVIEW_LEAD_TIME), viewer, "list")
     lasting = Q(ends_on=None) | Q(ends_on__gte=today, ends_on__gt=F("check_due_on"))
     return rows.filter(lasting, person__left_on=None, person__merged_into=None)

@@ -42,7 +42,7 @@ from mulin.core.workbench import (
     serve_list,
 )
 
-CHECKING = gettext_noop("核实登记的情况")
+REVIEW_PURPOSE = gettext_noop("核实登记的情况")
 HOLDS, ENDED, WRONG = "holds", "ended", "wrong"
 
 
@@ -106,7 +106,7 @@ def review_resident_mark(request: Request, uuid: UUID) -> HttpResponse:
         Mark.objects.in_use().select_related("person__place__parent"), viewer, "list", uuid=uuid
     )
     kind, today = get_mark_kinds_by_code()[mark.kind], to_local_date(now)
-    authorize_sensitive_read([mark.person], field="marks", purpose=CHECKING, viewer=viewer, now=now)
+    authorize_sensitive_read([mark.person], field="marks", purpose=REVIEW_PURPOSE, viewer=viewer, now=now)
 
     def save_review_from_form(form: MarkReviewForm) -> None:
         data = dict(form.cleaned_data)
@@ -143,7 +143,9 @@ def show_marks_due_for_review(request: Request) -> HttpResponse:
 
     # The list shows who has which mark, so each displayed page is written to the access log.
     def log_mark_access(rows: list[Mark]) -> list[Mark]:
-        authorize_sensitive_read((row.person for row in rows), field="marks", purpose=CHECKING, viewer=viewer, now=now)
+        authorize_sensitive_read(
+            (row.person for row in rows), field="marks", purpose=REVIEW_PURPOSE, viewer=viewer, now=now
+        )
         return rows
 
     def build_confirmation(rows: list[Mark]) -> Action:

@@ -132,13 +132,15 @@ def _match_against_candidates(
         elif verdict is not None:
             asked.append(_ScoredCandidate(facts.weight, one, verdict))
     if sure:
-        return MatchResult(sure[0].one) if len(sure) == 1 else _build_match_result(_keep_best_scored(sure))
+        return MatchResult(sure[0].one) if len(sure) == 1 else _build_match_result(_keep_best_scored_candidates(sure))
     if not likely and not asked:
         return MatchResult()
     alone = listed.is_only_row_of_name(said)
     agreeing = [fit for fit in likely if fit.weight > 0]
     numbered = [fit for fit in likely if alone and said.number and fit.one.number == said.number]
-    return _choose_among_weak_matches(said, _keep_best_scored(agreeing) or numbered or likely, asked, alone=alone)
+    return _choose_among_weak_matches(
+        said, _keep_best_scored_candidates(agreeing) or numbered or likely, asked, alone=alone
+    )
 
 
 class _ScoredCandidate(NamedTuple):
@@ -149,7 +151,7 @@ class _ScoredCandidate(NamedTuple):
     why: MatchDoubt = MatchDoubt.SEVERAL
 
 
-def _keep_best_scored(fits: list[_ScoredCandidate]) -> list[_ScoredCandidate]:
+def _keep_best_scored_candidates(fits: list[_ScoredCandidate]) -> list[_ScoredCandidate]:
     best = max((fit.weight for fit in fits), default=0)
     return [fit for fit in fits if fit.weight == best]
 
@@ -173,7 +175,9 @@ def _choose_among_weak_matches(
     if len(certain) == 1 and (alone or said.same) and {fit.one.pk for fit in same_name} <= certain:
         return _build_match_result(likely)
     questions = likely + (same_name or asked)
-    return _build_match_result(_keep_best_scored(questions) if said.same else questions, sure=bool(said.same))
+    return _build_match_result(
+        _keep_best_scored_candidates(questions) if said.same else questions, sure=bool(said.same)
+    )
 
 
 def _judge_candidate(
@@ -232,10 +236,10 @@ def _judge_other_name(said: PersonInRow, one: RegisteredPerson, facts: _FieldAgr
     return MatchDoubt.RENAMED if agree == all_three or slip else None
 
 
-def is_institution(names: Collection[str]) -> bool:
+def is_institution_phone(names: Collection[str]) -> bool:
     """Return whether the people sharing a telephone are too many, or too unrelated, to be a household.
 
-    >>> is_institution(["王建国", "李桂芳", "王小明", "王小红", "赵秀兰"]), is_institution(list("王李赵孙周"))
+    >>> is_institution_phone(["王建国", "李桂芳", "王小明", "王小红", "赵秀兰"]), is_institution_phone(list("王李赵孙周"))
     (False, True)
     """
     return len(names) >= 8 or (len(names) >= 5 and len({name[:1] for name in names}) >= 4)

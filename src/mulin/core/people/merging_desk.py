@@ -32,8 +32,8 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import Action, Cell, Column, Export, Link, Listing, SearchFilter, serve_action, serve_list
 
-FOUND = 20
-SHORTEST = 7  # digits of a telephone number
+MAX_CANDIDATES = 20
+MIN_PHONE_DIGITS = 7  # digits of a telephone number
 OTHER, BOTH = "other", "both"
 
 
@@ -167,17 +167,20 @@ def _find_merge_candidates(person: Person, words: str, viewer: Viewer) -> list[P
     """Return the other records that match a typed name, door, card or telephone."""
     mine = Person.with_guests.filter(viewer.build_scope_filter("people.edit")).exclude(pk=person.pk)
     number = extract_phone_digits(words)
-    called = mine.filter(phone__in={words.strip(), number}) if len(number) >= SHORTEST else mine.none()
+    called = mine.filter(phone__in={words.strip(), number}) if len(number) >= MIN_PHONE_DIGITS else mine.none()
     rows = (
         queries.search_people(words, viewer=viewer, gone=True)
         .filter(viewer.build_scope_filter("people.edit"))
         .exclude(pk=person.pk)
     )
     guests = mine.filter(guest=True, name_key=build_name_key(words)).select_related("place").order_by("pk")
-    return list(called.select_related("place").order_by("pk")[:FOUND]) or [*rows[:FOUND], *guests[:FOUND]]
+    return list(called.select_related("place").order_by("pk")[:MAX_CANDIDATES]) or [
+        *rows[:MAX_CANDIDATES],
+        *guests[:MAX_CANDIDATES],
+    ]
 
 
-def _authorize_ethnicity_of_both(person: Person, other: Person, viewer: Viewer) -> bool:
+def _authorize_ethnicity_comparison(person: Person, other: Person, viewer: Viewer) -> bool:
     both, purpose = [person, other], gettext_noop("比对重复的档案")
     return authorize_sensitive_read(both, field="ethnicity", purpose=purpose, viewer=viewer, now=timezone.now()) == both
 
@@ -189,7 +192,7 @@ def _build_comparison_rows(person: Person, other: Person, asked: Any, viewer: Vi
     if person.birth_date or other.birth_date:
         titles["birth_year"] = _("出生日期")
     more = {"sex": _("性别"), "relation": _("与户主关系"), "hukou_kind": _("户籍类别"), "hukou_address": _("户籍地址")}
-    if (person.ethnicity or other.ethnicity) and _authorize_ethnicity_of_both(person, other, viewer):
+    if (person.ethnicity or other.ethnicity) and _authorize_ethnicity_comparison(person, other, viewer):
         more["ethnicity"] = _("民族")
     titles |= {name: title for name, title in more.items() if getattr(person, name) or getattr(other, name)}
     rows = []

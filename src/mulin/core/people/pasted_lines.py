@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.parsing.sign_up_lines import Party, begins_like_a_name
+from mulin.core.parsing.sign_up_lines import SignUpParty, starts_with_surname
 from mulin.core.people import phone, queries
 from mulin.core.people.choices import Sex
 from mulin.core.people.disambiguation import MOST
@@ -45,7 +45,7 @@ class LineMatch:
     candidates: tuple[Person, ...] = ()
 
 
-def _list_name_keys(party: Party) -> set[str]:
+def _list_name_keys(party: SignUpParty) -> set[str]:
     """Return a line's words and every run of 2 to 4 characters in them: a name may be joined to a nickname."""
     keys = {build_name_key(word) for word in party.words}
     return keys | {
@@ -53,12 +53,12 @@ def _list_name_keys(party: Party) -> set[str]:
     }
 
 
-def _find_door_ids(party: Party, within: str) -> set[int]:
+def _find_door_ids(party: SignUpParty, within: str) -> set[int]:
     written = address.parse_address(party.door)
     return {place.pk for place in find_places_matching_address(within, written)} if written and written.door else set()
 
 
-def _list_surnames(party: Party) -> set[str]:
+def _list_surnames(party: SignUpParty) -> set[str]:
     return {found[1] or found[2] for word in party.words if (found := _SURNAME.fullmatch(word))}
 
 
@@ -69,7 +69,7 @@ def _lives_at(person: Person, door: str) -> bool:
     return ends_hers or bool(queries.narrow_namesakes([person], door))
 
 
-def _has_other_name(party: Party, person: Person, *, confirmed: bool) -> bool:
+def _has_other_name(party: SignUpParty, person: Person, *, confirmed: bool) -> bool:
     """Return whether a sign-up line has a word that may name somebody other than the matched resident.
 
     WeChat puts the nickname first, and one like 岁月静好 names nobody.
@@ -78,13 +78,13 @@ def _has_other_name(party: Party, person: Person, *, confirmed: bool) -> bool:
     return any(not word.isascii() or not confirmed for word in party.words[at + 1 :]) or any(
         _LIKE_A_NAME.fullmatch(word)
         or _SURNAME.fullmatch(word)
-        or (not confirmed and (begins_like_a_name(word) or _ELSEWHERE.search(word)))
+        or (not confirmed and (starts_with_surname(word) or _ELSEWHERE.search(word)))
         for word in party.words[:at]
     )
 
 
 def _match_by_full_name(
-    party: Party, named: list[Person], by_phone: list[Person], mentioned: list[Person]
+    party: SignUpParty, named: list[Person], by_phone: list[Person], mentioned: list[Person]
 ) -> LineMatch:
     """Match a pasted line that contains the full name of at least one resident."""
     fitting = [one for one in named if one in by_phone] or named
@@ -107,7 +107,7 @@ def _match_by_full_name(
     return LineMatch(resident=person)
 
 
-def _match_pasted_line(party: Party, people: Sequence[Person], doors: set[int]) -> LineMatch:
+def _match_pasted_line(party: SignUpParty, people: Sequence[Person], doors: set[int]) -> LineMatch:
     words, keys, surnames = (
         {build_name_key(word) for word in party.words},
         _list_name_keys(party),
@@ -140,7 +140,7 @@ def _match_pasted_line(party: Party, people: Sequence[Person], doors: set[int]) 
     return LineMatch(found.resident, found.question, candidates)
 
 
-def match_signups_to_residents(parties: Sequence[Party], within: str, viewer: Viewer) -> list[LineMatch]:
+def match_signups_to_residents(parties: Sequence[SignUpParty], within: str, viewer: Viewer) -> list[LineMatch]:
     """Match each pasted sign-up to the residents of a place whom the viewer may see."""
     doors = [_find_door_ids(party, within) for party in parties]
     wanted = Q(name_key__in={key for party in parties for key in _list_name_keys(party)})

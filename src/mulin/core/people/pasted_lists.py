@@ -11,7 +11,7 @@ from django.utils.crypto import salted_hmac
 from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
-from mulin.core.parsing.sign_up_lines import read_party
+from mulin.core.parsing.sign_up_lines import parse_sign_up_line
 from mulin.core.parsing.sign_up_lists import SignUpLine, parse_sign_up_list
 from mulin.core.people.guests import LONGEST_NAME, GuestDetails
 from mulin.core.people.models import Person
@@ -123,7 +123,7 @@ def _compute_line_keys(entries: Sequence[SignUpLine]) -> list[str]:
     return keys
 
 
-def _explain_doubt(entry: SignUpLine, *, numbered: bool) -> str:
+def _describe_sign_up_doubt(entry: SignUpLine, *, numbered: bool) -> str:
     """Return why a pasted line may not be a sign-up for this list, or ""."""
     if entry.begins_list:
         return _("序号从这里重新开始。下面如果是别的活动的名单，请在“修改粘贴的内容”里删掉。") + entry.party.doubt
@@ -138,7 +138,7 @@ def _propose_answer(
     organiser = any(word and word in name for word in (build_name_key(viewer.name), *_ORGANISERS))
     if entry.number == 1 and organiser and not party.door:
         return SKIP, _("像是发起接龙的人。"), True
-    if doubt := _explain_doubt(entry, numbered=numbered):
+    if doubt := _describe_sign_up_doubt(entry, numbered=numbered):
         return "", doubt, True
     if match.resident in taken:
         return SKIP, _("这位居民已经在名单上，或者上面写过。"), True
@@ -149,7 +149,7 @@ def _propose_answer(
     return "" if match.question else GUEST, match.question, False
 
 
-def _is_meant(member: SignUpListMember, entry: SignUpLine, match: LineMatch) -> bool:
+def _may_refer_to_member(member: SignUpListMember, entry: SignUpLine, match: LineMatch) -> bool:
     """Return whether a pasted line may refer to this member of the sign-up list."""
     words = {build_name_key(word) for word in entry.party.words}
     named = [one for one in match.candidates if one.name_key in words]
@@ -158,19 +158,19 @@ def _is_meant(member: SignUpListMember, entry: SignUpLine, match: LineMatch) -> 
     )
 
 
-def _is_unchanged(party: Sequence[SignUpListMember], entry: SignUpLine, match: LineMatch) -> bool:
+def _names_same_party(party: Sequence[SignUpListMember], entry: SignUpLine, match: LineMatch) -> bool:
     """Return whether an edited line, say with a telephone added, still means exactly these people."""
     said, first = entry.party, party[0]
     if said.doubt or said.for_another or said.names or said.size != len(party):
         return False
     if match.resident or match.candidates:
         return match.resident is not None and match.resident == first.person
-    before = read_party(first.name)
+    before = parse_sign_up_line(first.name)
     same_phone = not (said.phone and first.person and first.person.phone) or first.person.phone == said.phone
     return bool(said.words) and said.words == before.words and before.door in {"", said.door} and same_phone
 
 
-def _list_names(party: Sequence[SignUpListMember]) -> str:
+def _join_member_names(party: Sequence[SignUpListMember]) -> str:
     return _("、").join(member.name for member in party)
 
 
@@ -188,7 +188,7 @@ def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped:
     found = match_signups_to_residents([read.entries[at].party for at in unknown], target.place_path, viewer)
     matches = dict(zip(unknown, found, strict=True))
     for at in unknown:  # an edited line keeps its place on the list
-        if old := next((key for key in gone if _is_unchanged(parties[key], read.entries[at], matches[at])), None):
+        if old := next((key for key in gone if _names_same_party(parties[key], read.entries[at], matches[at])), None):
             gone.remove(old)
             keys[at] = old
             del matches[at]
@@ -202,7 +202,7 @@ def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped:
         proposal = _propose_answer(entry, match, numbered=numbered, taken=taken, viewer=viewer)
         if keys[at] in skipped:
             proposal = SKIP, _("上次选了“不加入”。"), True
-        elif any(_is_meant(parties[key][0], entry, match) for key in gone) and not entry.party.withdrawn:
+        elif any(_may_refer_to_member(parties[key][0], entry, match) for key in gone) and not entry.party.withdrawn:
             proposal = "", _("像是改过的一行。要换成这一行，请同时在下面勾上原来的报名。"), True
         new.append(NewPastedLine(at, keys[at], entry, match, *proposal))
         if proposal[0] != SKIP:
@@ -211,11 +211,11 @@ def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped:
     return PastePlan(
         new=new,
         known=[(entry, keys[at] in parties) for at, entry in enumerate(read.entries) if at not in matches],
-        vanished={key: _list_names(parties[key]) for key in gone},
+        vanished={key: _join_member_names(parties[key]) for key in gone},
         other=read.other,
         withdrawn={
-            key: _list_names(party)
+            key: _join_member_names(party)
             for key, party in parties.items()
-            if key not in gone and any(_is_meant(party[0], line.entry, line.match) for line in leaving)
+            if key not in gone and any(_may_refer_to_member(party[0], line.entry, line.match) for line in leaving)
         },
     )

@@ -122,21 +122,21 @@ def _apply_line_change_once(viewer: Viewer, token: str, change: Callable[[], Non
     return tried.why if tried.refusal else ""
 
 
-def _build_mark(request: Request) -> str:
+def _build_skip_token_prefix(request: Request) -> str:
     """Return the prefix of the form tokens that record which pasted lines were left out of this list."""
     return "skip:" + hashlib.sha256(request.path.encode()).hexdigest()[:16]
 
 
-def _list_skipped(mark: str) -> set[str]:
+def _list_skipped_line_keys(mark: str) -> set[str]:
     return {key.removeprefix(mark) for key in Once.objects.filter(key__startswith=mark).values_list("key", flat=True)}
 
 
-def _remember_skipped(request: Request, form: SignUpListForm) -> None:
+def _record_skipped_lines(request: Request, form: SignUpListForm) -> None:
     """Store which pasted lines the worker left out (不加入), so that a later paste leaves them out too.
 
     The first line of somebody who withdrew further down counts as left out too.
     """
-    mark, now = _build_mark(request), timezone.now()
+    mark, now = _build_skip_token_prefix(request), timezone.now()
     answers = [(line, form.cleaned_data[who.name]) for line, (who, _size) in form.list_rows()]
     withdrawn = [key for key in form.plan.withdrawn if form.cleaned_data[f"remove{key}"]] if form.plan else []
     with write_to_register(by=request.viewer, now=now):
@@ -163,7 +163,7 @@ def _save_pasted_lines(request: Request, form: SignUpListForm, target: PasteTarg
             refused.append(_("%(line)s：%(why)s") % {"line": said, "why": why})
         else:
             done[kind] += 1
-    _remember_skipped(request, form)
+    _record_skipped_lines(request, form)
     messages.success(request, _("加入 %(added)s 行，取消 %(removed)s 行。") % done)
     if refused:
         messages.error(request, _("这几行没有办成：") + " ".join(refused))
@@ -181,7 +181,7 @@ def serve_signup_paste_page(
     """Serve the page that pastes a chat sign-up list into a list; the caller has checked the permission."""
 
     def build_form(*sent: Any, pasted: str = "") -> SignUpListForm:
-        skipped = _list_skipped(_build_mark(request)) if sent or pasted else set()
+        skipped = _list_skipped_line_keys(_build_skip_token_prefix(request)) if sent or pasted else set()
         return SignUpListForm(
             *sent, pasted=pasted, target=target, viewer=request.viewer, options=options or {}, skipped=skipped
         )

@@ -144,7 +144,7 @@ def sum_erasure_results(done: Iterable[ErasureResult]) -> ErasureResult:
     return ErasureResult(gone, tuple((count, reason) for reason, count in reasons.items()))
 
 
-def build_part(holding: PersonalDataStore, records: Iterable[Person]) -> DataCopySection:
+def build_data_copy_section(holding: PersonalDataStore, records: Iterable[Person]) -> DataCopySection:
     """Collect the rows that one personal data store holds for the records of one person."""
     return DataCopySection(holding, tuple(row for one in records for row in holding.lines(one)))
 
@@ -152,7 +152,7 @@ def build_part(holding: PersonalDataStore, records: Iterable[Person]) -> DataCop
 def collect_personal_data(person: Person) -> list[DataCopySection]:
     """Return all data held about a person, in sections; empty sections are left out."""
     person_records = list_records_of_person(person)
-    parts = [build_part(holding, person_records) for holding in list_personal_data_stores()]
+    parts = [build_data_copy_section(holding, person_records) for holding in list_personal_data_stores()]
     return [part for part in parts if part.rows]
 
 

@@ -33,7 +33,7 @@ from mulin.core.workbench.action_pages import get_requested_action
 _UNKNOWN = ("", gettext_lazy("不详"))
 
 
-class ParticularsForm(forms.Form):
+class PersonalDetailsForm(forms.Form):
     """The form for the optional personal details that higher authorities' forms ask for."""
 
     birth_date = DayField(label=gettext_lazy("出生日期"), required=False)
@@ -93,21 +93,21 @@ def _get_person_for_sensitive_access(request: Request, uuid: UUID) -> Person:
 
 @declare_page_access(verb="people.edit", post=True)
 @never_cache
-def edit_resident_particulars(request: Request, uuid: UUID) -> HttpResponse:
+def edit_personal_details(request: Request, uuid: UUID) -> HttpResponse:
     """Edit a resident's birth date, sex, relation to the head, ethnicity and household registration."""
     viewer, now = request.viewer, timezone.now()
     person = get_person_or_404(viewer, uuid, "people.edit")
     initial = {name: getattr(person, name) for name in PARTICULARS} | {
-        "based_on": actions.compute_particulars_version(person)
+        "based_on": actions.compute_personal_details_version(person)
     }
     if person.ethnicity:
         # Called only to log the access: the form shows the stored ethnicity.
         read_ethnicities([person], viewer=viewer, purpose=gettext_noop("更正居民档案"), now=now)
 
-    def update_details_from_form(form: ParticularsForm) -> None:
+    def update_details_from_form(form: PersonalDetailsForm) -> None:
         data = form.cleaned_data
         try:
-            actions.update_particulars(
+            actions.update_personal_details(
                 person=person,
                 values={name: data[name] for name in PARTICULARS if name in data},
                 based_on=data["based_on"],
@@ -120,7 +120,7 @@ def edit_resident_particulars(request: Request, uuid: UUID) -> HttpResponse:
             form.fields["despite_number"].widget = forms.CheckboxInput()
             raise
 
-    form = partial(ParticularsForm, with_ethnicity=may_see_sensitive_data(viewer, person), initial=initial)
+    form = partial(PersonalDetailsForm, with_ethnicity=may_see_sensitive_data(viewer, person), initial=initial)
     note = _("都可以不填，办事、填表用得着才登记。有了出生日期，年龄和选民资格都按周岁算。")
     action = Action(_("编辑基本信息"), update_details_from_form, form, note=note, button=_("保存"))
     return serve_action(request, build_person_page_subject(person), action)

@@ -36,8 +36,8 @@ from mulin.engines.text.initials import matches_pinyin_initials
 
 LONGEST = 200  # characters of a name and a door
 MANY = 200  # people whose names begin with the same letters
-_AROUND = " \u3000。，、；？！“”"  # what a dictation leaves around a name
-_BESIDE = re.compile(r"[()【】,，、;]")
+_DICTATED_PUNCTUATION = " \u3000。，、；？！“”"  # what a dictation leaves around a name
+_NAME_SEPARATORS = re.compile(r"[()【】,，、;]")
 
 
 @dataclass(frozen=True)
@@ -77,7 +77,7 @@ def search_people(
         .filter(place_path__startswith=within)
         .select_related("place")
     )
-    key, by_name = build_name_key(text.strip(_AROUND)), ("name_key", "place_path", "pk")
+    key, by_name = build_name_key(text.strip(_DICTATED_PUNCTUATION)), ("name_key", "place_path", "pk")
     if not key:
         return rows.none() if text.strip() else rows.order_by(*by_name)
     by_number = _build_card_or_phone_filter(rows, text) or _build_initials_filter(
@@ -85,7 +85,7 @@ def search_people(
     )
     if by_number is not None:
         return rows.filter(by_number).order_by(*by_name)
-    if len(_BESIDE.sub(" ", text).split()) > 1 and (
+    if len(_NAME_SEPARATORS.sub(" ", text).split()) > 1 and (
         named := [person.pk for person in find_people_by_typed_name(text, viewer)[1]]
     ):
         return rows.filter(pk__in=named).order_by(*by_name)
@@ -197,7 +197,7 @@ def find_people_by_typed_name(text: str, viewer: Viewer) -> tuple[str, list[Pers
 
     The name may contain blanks; the door may follow or precede it.
     """
-    words = _BESIDE.sub(" ", normalize_input(text)[:LONGEST]).split()
+    words = _NAME_SEPARATORS.sub(" ", normalize_input(text)[:LONGEST]).split()
     parts = [(" ".join(words[:at]), " ".join(words[at:])) for at in range(len(words), 0, -1)]
     parts += [(rest, door) for door, rest in parts[1:]]
     written = address.parse_address(text)

@@ -29,14 +29,14 @@ from mulin.core.people.guests import list_resident_namesakes
 from mulin.core.people.history import Topic
 from mulin.core.people.models import Consent, Delegation, Merge, Person
 from mulin.core.people.phone import mask_phone
-from mulin.core.people.record_personal_details import build_particulars_context, list_particulars_action_links
+from mulin.core.people.record_personal_details import build_personal_details_context, list_personal_details_links
 from mulin.core.places.queries import format_full_address
 from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import ActionSubject, Cell, Link, Record, render_record
 
-ROWS, DEEPEST = 20, 50  # lines of one page of the timeline, and its pages
+ROWS, MAX_TIMELINE_PAGES = 20, 50  # lines of one page of the timeline, and its pages
 
 
 def get_person_or_404(viewer: Viewer, uuid: UUID | None, verb: str = "read", *, guests: bool = False) -> Person:
@@ -99,14 +99,14 @@ def _list_record_action_links(person: Person) -> list[Link]:
 
 def _build_timeline(request: Request, person: Person) -> dict[str, Any]:
     asked, topic = request.GET.get("page", ""), request.GET.get("topic", "")
-    number = min(max(int(asked), 1), DEEPEST) if asked.isdecimal() and len(asked) < 4 else 1
+    number = min(max(int(asked), 1), MAX_TIMELINE_PAGES) if asked.isdecimal() and len(asked) < 4 else 1
     topic = topic if topic in Topic.values else ""
     rows = history.list_person_history(person, request.viewer, number * ROWS + 1, topic)[(number - 1) * ROWS :]
     return {
         "timeline": rows[:ROWS],
         "topic": topic,
         "topics": [("", _("全部")), *Topic.choices],
-        "earlier": number + 1 if len(rows) > ROWS and number < DEEPEST else None,
+        "earlier": number + 1 if len(rows) > ROWS and number < MAX_TIMELINE_PAGES else None,
         "later": number - 1,
         "has_slips": any(one.slip for one in rows[:ROWS]),
         "key": uuid4().hex,
@@ -188,7 +188,7 @@ def render_person_record(request: Request, person: Person, identity_number: str 
     consents_shown = sorted(consents, key=lambda row: (row.withdrawn_at is not None, -row.pk))
     delegations = _list_delegations(person, viewer, today)
     household = [one for one in queries.list_household_members(person, viewer=viewer) if one.pk != person.pk]
-    particulars = build_particulars_context(person, viewer, now)
+    particulars = build_personal_details_context(person, viewer, now)
     context = {
         **parts.context,
         **particulars,
@@ -211,9 +211,7 @@ def render_person_record(request: Request, person: Person, identity_number: str 
         "call": call,
     }
     record = Record(**vars(build_person_page_subject(person, **context)), template="people/person.html", dated=person)
-    links = (
-        [*_list_record_action_links(person), *list_particulars_action_links(person, particulars)] if may_edit else []
-    )
+    links = [*_list_record_action_links(person), *list_personal_details_links(person, particulars)] if may_edit else []
     return render_record(request, record, links=[*links, *parts.links])
 
 

@@ -74,7 +74,7 @@ def _get_identity_number_state(person: Person) -> str:
     )
 
 
-def build_particulars_context(person: Person, viewer: Viewer, now: datetime) -> dict[str, Any]:
+def build_personal_details_context(person: Person, viewer: Viewer, now: datetime) -> dict[str, Any]:
     """Return the context of `people/particulars.html`, and log access to the sensitive data it shows."""
     if not may_see_sensitive_data(viewer, person):
         return {}
@@ -90,7 +90,7 @@ def build_particulars_context(person: Person, viewer: Viewer, now: datetime) -> 
     }
 
 
-def list_particulars_action_links(person: Person, context: dict[str, Any]) -> list[Link]:
+def list_personal_details_links(person: Person, context: dict[str, Any]) -> list[Link]:
     """Return the menu links (更多操作) that edit a resident's details, identity number and marks."""
 
     def build_action_link(label: str, name: str, icon: str, query: str = "") -> Link:

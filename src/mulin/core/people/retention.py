@@ -53,7 +53,7 @@ def _list_long_departed_people(now: datetime, days: int) -> QuerySet[Person]:
 def _list_inactive_guests(now: datetime, days: int) -> QuerySet[Person]:
     since = compute_retention_cutoff(now, days)
     rows = guests.list_guests().filter(added_at__lt=since).exclude(data_requests__state=DataRequest.State.OPEN)
-    return personal_data.exclude_people_with_open_items(guests.exclude_active(rows, since)).order_by("pk")
+    return personal_data.exclude_people_with_open_items(guests.exclude_active_guests(rows, since)).order_by("pk")
 
 
 def _erase_expired_people(rows: Sequence[Person], now: datetime) -> int:

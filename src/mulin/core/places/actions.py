@@ -24,7 +24,7 @@ from mulin.core.refusals import Changed, Refusal
 
 NUMBERING_CODE = re.compile(r"[A-Z]{2,8}")  # streets and communities: their code begins register numbers
 CODE = re.compile(r"[0-9A-Z]+(?:-[0-9A-Z]+)*")
-_CALLED = re.compile(r"^第|(?:号楼|幢|栋|楼|组|队|室|号|户|房|#)$")
+_NUMBER_AFFIXES = re.compile(r"^第|(?:号楼|幢|栋|楼|组|队|室|号|户|房|#)$")
 LONGEST_NAME, LONGEST_PATH, LONGEST_CODE = 80, 120, 20
 EDITED = ("name", "name_en", "phone", "lat_e7", "lon_e7", "shape", "estate")
 
@@ -43,7 +43,7 @@ def clean_place_code(kind: str, code: str) -> str:
     """Normalise and validate a place's code: 45幢 becomes 45, and 3单元201室 becomes 3-201."""
     kept = normalize_input(code).upper()
     if kind in {Kind.BUILDING, Kind.DOOR}:
-        parts = _CALLED.sub("", kept.replace("单元", "-")).split("-")
+        parts = _NUMBER_AFFIXES.sub("", kept.replace("单元", "-")).split("-")
         kept = "-".join(map(address.normalize_address_number, parts)) if all(parts) else kept
     if kind in {Kind.STREET, *queries.COMMUNITIES}:
         if not NUMBERING_CODE.fullmatch(kept):

@@ -21,7 +21,7 @@ from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.refusals import Refusal
 from mulin.core.registry import Registry
 
-ROOMS = ("activity", "library", "canteen", "service", "park", "school")  # the needs whose places people gather in
+ROOM_NEEDS = ("activity", "library", "canteen", "service", "park", "school")  # the needs whose places people gather in
 OFFERED, MOST_OFFERED = "activity", 3
 
 
@@ -55,7 +55,7 @@ def register(name: str, source: BookingSource) -> None:
 
 def list_bookable_rooms(day: date) -> QuerySet[Facility]:
     """Return the facilities in which people can gather on a day."""
-    there = Facility.objects.filter(Q(ends_on=None) | Q(ends_on__gte=day), need__in=ROOMS, starts_on__lte=day)
+    there = Facility.objects.filter(Q(ends_on=None) | Q(ends_on__gte=day), need__in=ROOM_NEEDS, starts_on__lte=day)
     return there.order_by("place_path", "name", "pk")
 
 

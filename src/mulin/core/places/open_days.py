@@ -14,7 +14,7 @@ from mulin.core.records import calendar
 from mulin.core.records.days import ZONE
 from mulin.core.records.workdays import WorkingCalendar
 
-SEARCHED = 60  # days; no run of holidays is that long
+MAX_SEARCH_DAYS = 60  # days; no run of holidays is that long
 
 _parse_hours = lru_cache(maxsize=256)(parse_opening_hours)
 
@@ -41,7 +41,7 @@ class OpenDays:
 
     def find_next_open_day(self, facility: Facility, day: date) -> date | None:
         """Return a facility's first open day from the given day on, or None if there is none within 60 days."""
-        days = (day + timedelta(days=ahead) for ahead in range(SEARCHED))
+        days = (day + timedelta(days=ahead) for ahead in range(MAX_SEARCH_DAYS))
         return next((one for one in days if self.is_open_on(facility, one)), None)
 
     def find_last_open_day(self, facility: Facility, first: date, last: date) -> date | None:

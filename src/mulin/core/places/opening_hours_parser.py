@@ -15,7 +15,7 @@ from mulin.core.i18n.language import is_english_active
 from mulin.core.parsing import (
     DAY_PART_PATTERN,
     ParsedTime,
-    build_quoting_refusal,
+    build_invalid_input_refusal,
     convert_chinese_numerals,
     match_time_of_day,
 )
@@ -74,11 +74,11 @@ _TOKEN = re.compile(
 _NEXT, _WHOLE = {"次日", "第二天", "next day"}, {"24/7", "24小时", "全天", "全天候", "day and night", "24 hours"}
 
 
-class _Wrong(Exception):  # noqa: N818 - named by what it is
+class _UnparsableHours(Exception):  # noqa: N818 - named by what it is
     """Raised when a word of the opening hours, or its position, cannot be understood."""
 
 
-class _TwoWays(_Wrong):
+class _AmbiguousTime(_UnparsableHours):
     """Raised when a time may be in the morning or in the afternoon."""
 
 
@@ -112,22 +112,22 @@ class _HoursParser:
         same days, an afternoon or an evening. 每天 adds too, and skips the days whose hours it would overwrite.
         """
         if len(self.times) % 2 or not self.times or self.holiday or self.but or self.pause:
-            raise _Wrong
+            raise _UnparsableHours
         if not self.days and len(self.shut) > MOST_EXCEPTED and not self.before:  # 工作日 节假日除外 9-17
-            raise _Wrong
+            raise _UnparsableHours
         slots = {(start, end) for start, end in zip(self.times[::2], self.times[1::2], strict=True)}
         days = [day for day in self.days or self.before or range(7) if day not in self.shut]
         known = {slot for day in days for slot in self.week[day]}
         apart = all(end <= begin or stop <= start for begin, stop in known for start, end in slots)
         adds = apart and (self.afternoon or self.daily or not self.days or set(days) == set(self.before))
         if not days or (not self.days and self.before and not apart):
-            raise _Wrong
+            raise _UnparsableHours
         if not self.short_form:
             adds = adds or (apart and min(slots)[0] >= EVENING)
             if _has_overlapping_slots(slots) or (
                 known and apart and not adds
             ):  # 每天 8-12，周三 14-17: besides, or instead?
-                raise _Wrong
+                raise _UnparsableHours
         if self.daily and not adds:
             days = [day for day in days if day not in self.named] or days
         bare = not self.days and (self.bare or not self.before)
@@ -136,7 +136,7 @@ class _HoursParser:
 
     def _set_day_slots(self, days: Iterable[int], slots: set[Slot], *, adds: bool = False) -> None:
         if self.bare and len(set(self.days)) > MOST_EXCEPTED:  # 9-17 周一至周五，节假日休息
-            raise _Wrong
+            raise _UnparsableHours
         for day in days:
             self.week[day] = self.week[day] | slots if adds else set(slots)
             self.named.add(day)
@@ -160,7 +160,7 @@ class _HoursParser:
         """Limit hours that were given to all days to the days named after them: 8:00-17:00（周一至周五）."""
         slots = self.week[self.before[0]]
         if _has_overlapping_slots(slots):  # 9-17，10-16（周末）
-            raise _Wrong
+            raise _UnparsableHours
         self.named -= set(self.before)
         self.week = [set() if day in self.before else self.week[day] for day in range(7)]
         self.bare = False
@@ -170,7 +170,7 @@ class _HoursParser:
         """Finish the last clause, and reject text that leaves days without hours or is never open."""
         self._end_clause(";")
         if self.days or self.holiday or not any(self.week):
-            raise _Wrong
+            raise _UnparsableHours
 
     def consume_token(self, kind: str, text: str) -> None:
         """Process one token of the opening hours."""
@@ -201,7 +201,7 @@ class _HoursParser:
     def _check_slot(self, word: str) -> None:
         """Reject a comma inside a time slot, and cut a completed break out of the slot before it."""
         if "," in word and len(self.times) % 2:  # 8、10点 are two times
-            raise _Wrong
+            raise _UnparsableHours
         if self.pause and self._ends_with_break():
             self.times[-4:], self.pause = sorted(self.times[-4:]), False
 
@@ -227,11 +227,11 @@ class _HoursParser:
             waiting = []
         del self.days[: len(waiting)]
         if not self.days and not self.holiday and "holidays" not in text:
-            raise _Wrong
+            raise _UnparsableHours
         if self.holiday or "holidays" in text:
             self.holidays, self.holiday = not closed, False
         if (self.days and not closed) or len(set(self.days)) < len(self.days):  # 周二至周日，周三休息
-            raise _Wrong
+            raise _UnparsableHours
         if self.days and self.half:
             self._close_half_day()
         elif self.days:
@@ -243,7 +243,7 @@ class _HoursParser:
         day, *more = self.days  # of 周五下午、周六休息 only the first is a half
         early = {slot for slot in self.week[day] if slot[0] < NOON}
         if more or self.half not in {"上午", "下午"} or not self.week[day] or any(end > NOON for _start, end in early):
-            raise _Wrong
+            raise _UnparsableHours
         self.week[day] = early if self.half == "下午" else self.week[day] - early
         self._set_day_slots([], set())
 
@@ -256,7 +256,7 @@ class _HoursParser:
         elif text[:2] in {"其余", "其他"}:
             self.days = [day for day in range(7) if day not in self.named]
         elif len(text) == 1 and not self.days:  # 逢一、六 are market days of the lunar month
-            raise _Wrong
+            raise _UnparsableHours
         else:
             day = _DAYS[text[:2] if text[:2] in _DAYS else text[-1]]
             last = self.days[-1] if self.span and self.days else day - 1
@@ -268,7 +268,7 @@ class _HoursParser:
             return
         read = match_time_of_day(self.half + (f"{text}点" if text.isdigit() and len(text) < 3 else text))
         if read is None:
-            raise _TwoWays if self.half else _Wrong
+            raise _AmbiguousTime if self.half else _UnparsableHours
         has_half = bool(self.half) or text.endswith("m")
         if len(self.times) % 2:
             self.times.append(self._resolve_slot_end(read, has_half=has_half))
@@ -285,7 +285,7 @@ class _HoursParser:
         if (minute < EARLIEST and (read.doubtful or goes_back)) or (
             goes_back and not read.certain and minute < LATE_MORNING
         ):
-            raise _TwoWays
+            raise _AmbiguousTime
         return minute
 
     def _resolve_slot_end(self, read: ParsedTime, *, has_half: bool) -> int:
@@ -295,15 +295,15 @@ class _HoursParser:
             minute += NOON if start < minute + NOON <= DAY else 0  # 下午2点到5点, 上午8点到1点
             told = minute > start
         if self.start.doubtful and not told and minute < LATE_MORNING:
-            raise _TwoWays
+            raise _AmbiguousTime
         if minute > start and not self.next:
             return minute
         if minute > start:
-            raise _Wrong  # longer than a day
+            raise _UnparsableHours  # longer than a day
         if not told and not read.certain and (self.start_has_half or minute + NOON > start):
-            raise _TwoWays  # 9点到5点 ends in the afternoon, 22点到6点 in the morning
+            raise _AmbiguousTime  # 9点到5点 ends in the afternoon, 22点到6点 in the morning
         if not told and is_probable_am_pm_mistake((start, minute + DAY)):
-            raise _TwoWays
+            raise _AmbiguousTime
         return minute + DAY
 
 
@@ -317,20 +317,20 @@ def _has_overlapping_slots(slots: Iterable[Slot]) -> bool:
 
 def _numeral_to_digits(numeral: re.Match[str]) -> str:
     if len(numeral[0]) > 1 and not {"十", "零"} & set(numeral[0]):  # 一两点 is no 12点
-        raise _Wrong
+        raise _UnparsableHours
     return convert_chinese_numerals(numeral[0])
 
 
 def _tokenize_hours(text: str) -> Iterator[tuple[str, str]]:
     if len(text) > LONGEST:
-        raise _Wrong
+        raise _UnparsableHours
     plain, at = unicodedata.normalize("NFKC", text).lower().translate(_WORDS), 0
     plain = _NUMBERED_DAYS.sub(r"\1周", _IDIOM.sub(r"早\1点到晚\2点", plain))
     plain = _APART.sub("", _COUNTED.sub(_numeral_to_digits, plain))
     while at < len(plain):
         found = _TOKEN.match(plain, at)
         if found is None:
-            raise _Wrong
+            raise _UnparsableHours
         at = found.end()
         yield str(found.lastgroup), found[0]
 
@@ -354,12 +354,12 @@ def parse_opening_hours(text: str) -> OpeningHours | None:
         for kind, word in _tokenize_hours(text):
             reader.consume_token(kind, word)
         reader.finish_parsing()
-    except _TwoWays as wrong:
+    except _AmbiguousTime as wrong:
         asked = _("“%(text)s”分不清是上午还是下午。开放时间请按 24 小时写，像 9:00-17:00 这样。")
-        raise build_quoting_refusal(asked, text) from wrong
-    except _Wrong as wrong:
+        raise build_invalid_input_refusal(asked, text) from wrong
+    except _UnparsableHours as wrong:
         example = _("看不懂“%(text)s”。开放时间请像这样写：周一至周五 8:00-17:00；周六 8:00-12:00。")
-        raise build_quoting_refusal(example, text) from wrong
+        raise build_invalid_input_refusal(example, text) from wrong
     return OpeningHours(tuple(tuple(sorted(slots)) for slots in reader.week), reader.holidays)
 
 

@@ -30,12 +30,12 @@ from mulin.core.refusals import Refusal
 MEGABYTES = 12  # of one file; the limit of a form follows from it (portal/uploads.py)
 BYTES = MEGABYTES * 2**20
 PIXELS, PIXELS_JPEG = 50_000_000, 120_000_000
-EDGE = 2000  # the longer edge of a stored photo
-READABLE = 1000  # the shorter edge of a long one, say a screenshot of a chat: its text can still be read
+MAX_LONG_EDGE = 2000  # the longer edge of a stored photo
+MIN_SHORT_EDGE = 1000  # the shorter edge of a long one, say a screenshot of a chat: its text can still be read
 PHOTOS = {"JPEG", "MPO", "PNG", "WEBP"}  # MPO: a JPEG with more pictures behind it, as phones with two lenses save it
 HEIC = {"heic", "heix", "heim", "heis", "hevc", "hevx", "mif1", "msf1"}
-FILMS = (b"\x1aE\xdf\xa3", b"\x00\x00\x01\xba", b"FLV")  # Matroska and WebM, MPEG, Flash
-ENDING = 1024  # the last line of a PDF stands within so many bytes of its end
+VIDEO_SIGNATURES = (b"\x1aE\xdf\xa3", b"\x00\x00\x01\xba", b"FLV")  # Matroska and WebM, MPEG, Flash
+PDF_TRAILER_BYTES = 1024  # the last line of a PDF stands within so many bytes of its end
 
 
 TOO_LARGE = gettext_lazy("照片太大了（超过五千万像素），请缩小后再传。")
@@ -53,7 +53,7 @@ def get_media_folder() -> Path:
 def _compute_stored_size(width: int, height: int) -> tuple[int, int]:
     """Return the size at which an image is stored, never larger than the original."""
     longer, shorter = max(width, height), min(width, height)
-    scale = min(1, max(EDGE / longer, READABLE / shorter))
+    scale = min(1, max(MAX_LONG_EDGE / longer, MIN_SHORT_EDGE / shorter))
     return max(1, round(width * scale)), max(1, round(height * scale))
 
 
@@ -76,7 +76,7 @@ def _reencode_photo(data: bytes) -> tuple[bytes, int, int]:
                     raise BadFile(_("照片请用 JPG、PNG 或 WebP 格式。"))
                 whole = image.width * image.height
                 in_part = image.format in {"JPEG", "MPO"} and not image.info.get("progressive")
-                image.draft("RGB", (EDGE, EDGE))
+                image.draft("RGB", (MAX_LONG_EDGE, MAX_LONG_EDGE))
                 read = image.width * image.height if in_part else whole
                 if whole > PIXELS_JPEG or read > PIXELS:
                     raise BadFile(str(TOO_LARGE))
@@ -103,7 +103,7 @@ def _reject_heic_and_video(data: bytes) -> None:
             _("这是苹果手机的 HEIC 照片，这里看不了。请在手机的“设置、相机、格式”里选“兼容性最佳”再拍，或者发截图。")
         )
     film = (brand and brand not in {"avif", "avis"}) or data[4:8] in {b"moov", b"mdat", b"wide"}
-    if film or data.startswith(FILMS) or (data.startswith(b"RIFF") and data[8:12] == b"AVI "):
+    if film or data.startswith(VIDEO_SIGNATURES) or (data.startswith(b"RIFF") and data[8:12] == b"AVI "):
         raise BadFile(_("这是视频，这里只收照片和 PDF。请从视频里截一张图再传。"))
 
 
@@ -120,7 +120,7 @@ def sanitize_upload(data: bytes) -> tuple[bytes, str, int | None, int | None]:
     if len(data) > BYTES:
         raise BadFile(_("文件太大了，最多 %(most)s MB。") % {"most": MEGABYTES})
     if data.startswith(b"%PDF-"):
-        if b"%%EOF" not in data[-ENDING:]:
+        if b"%%EOF" not in data[-PDF_TRAILER_BYTES:]:
             raise BadFile(_("这个 PDF 不完整，可能没有传完。请重新存一份再传。"))
         return data, "application/pdf", None, None
     if data.lstrip()[:1] == b"<":

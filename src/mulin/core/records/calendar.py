@@ -26,7 +26,7 @@ from mulin.core.registry import Registry
 
 VERB = "rules.set"
 KEY, SECONDS = "mulin.working-calendar", 60
-AHEAD = timedelta(days=180)  # the farthest that a unit promises by default
+DEFAULT_PLANNING_HORIZON = timedelta(days=180)  # the farthest that a unit promises by default
 
 
 class MovedDay(NamedTuple):
@@ -79,7 +79,7 @@ def get_cached_calendar() -> WorkingCalendar:
 
 def list_years_without_holidays(today: date, chosen: date | None = None) -> list[int]:
     """Return the years that matter to a date set today but whose holidays have not been entered."""
-    years = {today.year, (today + AHEAD).year, max(chosen or today, today).year}
+    years = {today.year, (today + DEFAULT_PLANNING_HORIZON).year, max(chosen or today, today).year}
     years -= {notice.year for notice in NOTICES}  # always provided, so the database need not be asked
     return sorted(years - get_cached_calendar().years) if years else []
 

@@ -7,7 +7,10 @@ from typing import Any
 from django.db import connections
 
 READ_ONLY = "25006"  # SQLSTATE of a write that reached a standby
-SIGNS = ("in_hot_standby", "default_transaction_read_only")  # the server reports both unasked, since PostgreSQL 14
+READ_ONLY_PARAMETERS = (
+    "in_hot_standby",
+    "default_transaction_read_only",
+)  # the server reports both unasked, since PostgreSQL 14
 
 
 def is_read_only_error(fault: BaseException) -> bool:
@@ -24,5 +27,5 @@ def close_read_only_connections(**_signal: Any) -> None:
         raw = one.connection
         if one.vendor != "postgresql" or raw is None or raw.closed or one.in_atomic_block:
             continue
-        if any(raw.info.parameter_status(sign) == "on" for sign in SIGNS):
+        if any(raw.info.parameter_status(sign) == "on" for sign in READ_ONLY_PARAMETERS):
             one.close()

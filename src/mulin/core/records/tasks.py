@@ -185,9 +185,9 @@ def list_open_tasks(viewer: Viewer, *, now: datetime, only: str = "") -> list[Ta
     today = to_local_date(now)
     recused = _find_recused_task_keys(viewer, {kind.verb for kind in asked})
     tasks = [
-        _defer_to_first_day(shown, switches)
+        _defer_to_feature_start(shown, switches)
         for kind in asked
-        for task in _read_tasks(kind, viewer, now)
+        for task in _load_tasks_of_type(kind, viewer, now)
         if is_always_listed_task(kind) or switches.is_enabled_for(kind.name, viewer, task.place)
         if (kind.verb, task.key) not in recused and (shown := kind.refine(task, today) if kind.refine else task)
     ]
@@ -199,7 +199,7 @@ def list_open_tasks(viewer: Viewer, *, now: datetime, only: str = "") -> list[Ta
     return sorted(tasks, key=get_task_sort_key)
 
 
-def _defer_to_first_day(task: Task, switches: FeatureSwitches) -> Task:
+def _defer_to_feature_start(task: Task, switches: FeatureSwitches) -> Task:
     """Postpone a task's due date to the day its feature was switched on, since it was hidden before."""
     owner = find_owning_feature(task.kind.name)
     if owner is None or is_always_listed_task(task.kind):
@@ -208,7 +208,7 @@ def _defer_to_first_day(task: Task, switches: FeatureSwitches) -> Task:
     return replace(task, due=first, ends=None) if task.due < first else task
 
 
-def _read_tasks(kind: TaskType, viewer: Viewer, now: datetime) -> Iterator[Task]:
+def _load_tasks_of_type(kind: TaskType, viewer: Viewer, now: datetime) -> Iterator[Task]:
     rows = kind.rows(viewer, now)
     if isinstance(rows, EmptyQuerySet):  # `none()` lacks the aliases that the kind's columns name
         return

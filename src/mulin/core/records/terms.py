@@ -11,7 +11,10 @@ from django.db import models
 from mulin.engines.text.tokens import index_terms
 
 OVERFLOW_TERM = "0long"  # PostgreSQL: positions ran out, so the text itself has to be asked too
-FARTHEST, MOST = 16_383, 255  # positions PostgreSQL keeps: how far into a text, how often for one term
+MAX_POSITION, MAX_POSITIONS_PER_TERM = (
+    16_383,
+    255,
+)  # positions PostgreSQL keeps: how far into a text, how often for one term
 
 
 def encode_tag_as_term(tag: str) -> str:
@@ -47,7 +50,10 @@ def exceeds_tsvector_limits(terms: str) -> bool:
     (False, True)
     """
     every = terms.split()
-    return len(every) > FARTHEST or max(map(len, compute_term_positions(every).values()), default=0) > MOST
+    return (
+        len(every) > MAX_POSITION
+        or max(map(len, compute_term_positions(every).values()), default=0) > MAX_POSITIONS_PER_TERM
+    )
 
 
 def format_tsvector(terms: str) -> str:
@@ -61,7 +67,7 @@ def format_tsvector(terms: str) -> str:
     return " ".join(
         term
         if term[0] == "0"
-        else f"{term}:{','.join(str(place) for place in places[:MOST] if place <= FARTHEST) or 1}"
+        else f"{term}:{','.join(str(place) for place in places[:MAX_POSITIONS_PER_TERM] if place <= MAX_POSITION) or 1}"
         for term, places in compute_term_positions(terms.split()).items()
     )
 

@@ -24,7 +24,7 @@ REGISTER = "register"
 DAY_CORRECTED = "day_corrected"
 
 # Every action asks these, so they are put together once; each use filters a copy.
-_LINES = Entry.objects.order_by("seq").values_list("verb", "actor", "on_behalf_of", "at", "payload")
+_ENTRY_ROWS = Entry.objects.order_by("seq").values_list("verb", "actor", "on_behalf_of", "at", "payload")
 _HEAD = Chain.objects.filter(name=REGISTER)
 _LOCKED_HEAD = _HEAD.select_for_update().values_list("seq", "head")
 
@@ -235,7 +235,7 @@ def group_entries_by_thread(entries: QuerySet[Entry]) -> Iterator[tuple[int, lis
 
 def load_thread_entries(thread: Thread) -> list[EntryData]:
     """Return all register entries of a thread, oldest first, with corrected dates in place."""
-    said = _LINES.filter(thread_id=thread.pk)
+    said = _ENTRY_ROWS.filter(thread_id=thread.pk)
     return apply_date_corrections(
         [EntryData(verb, actor, who, at, json.loads(text)) for verb, actor, who, at, text in said]
     )

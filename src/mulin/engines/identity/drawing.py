@@ -15,7 +15,7 @@ from mulin.engines.identity.outline import Outline, Point, build_rectangle, form
 
 BLEED: Final = 3.0  # millimetres printed beyond the edge, so that a cut beside the line shows no white
 MARGIN: Final = 10.0  # round a drawing for the print shop: bleed, then cut marks
-NARROW: Final = str.maketrans("‘’“”", "''\"\"")  # Chinese faces draw these a full square wide
+NARROW_QUOTES: Final = str.maketrans("‘’“”", "''\"\"")  # Chinese faces draw these a full square wide
 Anchor = Literal["start", "middle", "end"]
 
 
@@ -91,7 +91,7 @@ class Drawing:
         if not text:
             return 0
         if max(text) < "\u2e80":
-            text = text.translate(NARROW)
+            text = text.translate(NARROW_QUOTES)
         wide = letters.wide(text, size, spacing)
         if most and wide > most:
             size, wide = size * most / wide, most

@@ -14,7 +14,7 @@ from fontTools.ttLib import TTFont
 
 from mulin.engines.identity.outline import Outline, Point, join_outlines
 
-GETA: Final = "〓"  # what Chinese printers have always put where a piece of type is missing
+MISSING_GLYPH: Final = "〓"  # what Chinese printers have always put where a piece of type is missing
 _FONT_LOCK = RLock()  # an open font unpacks its outlines as they are drawn, and two at once spoil them
 
 
@@ -91,7 +91,7 @@ class Letters:
     def _draw_glyph(self, char: str) -> Line:
         font = self._find_font_with_char(char)
         if font is None:
-            return self._drawn(GETA) if char != GETA else Line(Outline(()), 1)
+            return self._drawn(MISSING_GLYPH) if char != MISSING_GLYPH else Line(Outline(()), 1)
         with _FONT_LOCK:
             glyph = font.glyphs[font.names[ord(char)]]
             pen = _OutlinePen(font.glyphs, font.scale)

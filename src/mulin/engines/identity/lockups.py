@@ -68,7 +68,7 @@ def draw_small_logo(face: Face, type_: Type, look: Look = "colour") -> Drawing:
     return drawing
 
 
-def badge(face: Face, look: Look = "colour") -> Drawing:
+def draw_mark_only_logo(face: Face, look: Look = "colour") -> Drawing:
     """Draw the logo mark alone, for stickers, stamps and screens."""
     drawing = Drawing(40, 40, face.name)
     draw_logo_mark(drawing, face, (0, 0), 40, look)

@@ -19,11 +19,11 @@ from mulin.engines.identity.signposts import STEP_FREE_LABEL, STEPS_LABEL
 
 Metres = tuple[float, float]  # east, north of the sign
 Course = Literal["way", "path", "steps", "water", "wall"]
-WIDE, HIGH, HEAD, LIST = 600.0, 900.0, 84.0, 216.0
-HERE: Final = (300.0, 400.0)  # below the middle: one mostly goes on, not back
+PANEL_WIDTH, PANEL_HEIGHT, HEADER_HEIGHT, LIST_HEIGHT = 600.0, 900.0, 84.0, 216.0
+READER_POSITION: Final = (300.0, 400.0)  # below the middle: one mostly goes on, not back
 TILE: Final = 27.0
 MAX_GOALS: Final = 8  # goals in the list
-NAME: Final = 13.5  # height of a street's name
+STREET_NAME_HEIGHT: Final = 13.5  # height of a street's name
 WATER: Final[Rgb] = (188, 214, 214)
 EDGE: Final[Rgb] = (205, 196, 180)
 HOUSE: Final[Rgb] = (222, 211, 190)
@@ -73,7 +73,7 @@ def project_to_panel(at: Metres, heading: int, scale: float) -> tuple[float, flo
     east, north = at
     right = east * math.cos(angle) - north * math.sin(angle)
     ahead = east * math.sin(angle) + north * math.cos(angle)
-    return round(HERE[0] + right * scale, 2), round(HERE[1] - ahead * scale, 2)
+    return round(READER_POSITION[0] + right * scale, 2), round(READER_POSITION[1] - ahead * scale, 2)
 
 
 def _build_polyline(points: Sequence[tuple[float, float]]) -> Outline:
@@ -82,13 +82,18 @@ def _build_polyline(points: Sequence[tuple[float, float]]) -> Outline:
 
 def _overlaps_map_area(points: Sequence[tuple[float, float]]) -> bool:
     xs, ys = [x for x, _ in points], [y for _, y in points]
-    return max(xs) > -20 and min(xs) < WIDE + 20 and max(ys) > HEAD - 20 and min(ys) < HIGH - LIST + 20
+    return (
+        max(xs) > -20
+        and min(xs) < PANEL_WIDTH + 20
+        and max(ys) > HEADER_HEIGHT - 20
+        and min(ys) < PANEL_HEIGHT - LIST_HEIGHT + 20
+    )
 
 
 def _find_free_tile_position(spot: tuple[float, float], taken: Sequence[tuple[float, float]]) -> tuple[float, float]:
     """Return the nearest position on the map where a destination's tile covers no other tile."""
     half = TILE / 2 + 3
-    low, right, high = HEAD + half, WIDE - half, HIGH - LIST - half
+    low, right, high = HEADER_HEIGHT + half, PANEL_WIDTH - half, PANEL_HEIGHT - LIST_HEIGHT - half
     for ring in range(12):
         for step in range(max(1, ring * 6)):
             angle = 2 * math.pi * step / max(1, ring * 6)
@@ -154,18 +159,26 @@ def _draw_street_names(
                 (math.dist(a, b), a, b) for a, b in pairwise(view.project_points(line.points))
             )
     for name, found in pieces.items():
-        wide = letters.wide(name, NAME, 0.1)
+        wide = letters.wide(name, STREET_NAME_HEIGHT, 0.1)
         for long, (ax, ay), (bx, by) in sorted(found, reverse=True)[:4]:
             for share in (0.5, 0.3, 0.7) if long > wide else ():
                 x, y = ax + (bx - ax) * share, ay + (by - ay) * share
-                inside = wide / 2 < x < WIDE - wide / 2 and HEAD + wide / 2 < y < HIGH - LIST - wide / 2
+                inside = (
+                    wide / 2 < x < PANEL_WIDTH - wide / 2
+                    and HEADER_HEIGHT + wide / 2 < y < PANEL_HEIGHT - LIST_HEIGHT - wide / 2
+                )
                 if inside and all(math.dist((x, y), spot) > TILE + wide / 2 for spot in taken):
                     break
             else:
                 continue
             # Keep the angle within 90 degrees of horizontal, so that no name is upside down.
             angle = (math.degrees(math.atan2(by - ay, bx - ax)) + 90) % 180 - 90
-            written = letters.set(name, NAME, 0.1).outline.moved(-wide / 2, NAME * 0.38).turned(angle).moved(x, y)
+            written = (
+                letters.set(name, STREET_NAME_HEIGHT, 0.1)
+                .outline.moved(-wide / 2, STREET_NAME_HEIGHT * 0.38)
+                .turned(angle)
+                .moved(x, y)
+            )
             drawing.stroke(written, WHITE, 3.4)
             drawing.fill(written, ink)
             taken.append((x, y))
@@ -177,7 +190,7 @@ def _draw_destination_tiles(drawing: Drawing, face: Face, around: Surroundings, 
 
     A tile that had to move away from its spot is tied to it by a line.
     """
-    colours, taken = face.palette, [HERE]
+    colours, taken = face.palette, [READER_POSITION]
     for goal, spot in zip(around.goals, view.project_points([goal.at for goal in around.goals]), strict=True):
         x, y = _find_free_tile_position(spot, taken)
         taken.append((x, y))
@@ -187,21 +200,23 @@ def _draw_destination_tiles(drawing: Drawing, face: Face, around: Surroundings, 
         drawing.fill(build_rectangle(x - TILE / 2 - 1.2, y - TILE / 2 - 1.2, TILE + 2.4, TILE + 2.4, 5), WHITE)
         drawing.fill(build_rectangle(x - TILE / 2, y - TILE / 2, TILE, TILE, 4), colours.main)
         draw_pictogram(drawing, goal.symbol, (x, y), TILE * 0.72, (WHITE, colours.main))
-    drawing.fill(parse_svg_path("M-15 2L0 -34L15 2Z").moved(*HERE), colours.gold)
-    drawing.fill(build_circle(13, *HERE), WHITE)
-    drawing.fill(build_circle(10.5, *HERE), HERE_RED)
+    drawing.fill(parse_svg_path("M-15 2L0 -34L15 2Z").moved(*READER_POSITION), colours.gold)
+    drawing.fill(build_circle(13, *READER_POSITION), WHITE)
+    drawing.fill(build_circle(10.5, *READER_POSITION), HERE_RED)
     return taken
 
 
 def _draw_destination_list(drawing: Drawing, face: Face, type_: Type, around: Surroundings) -> None:
     """List the destinations with their minutes in two columns, in the size that the longest name allows."""
     colours, shown = face.palette, around.goals[:MAX_GOALS]
-    drawing.fill(build_rectangle(-3, HIGH - LIST, WIDE + 6, LIST + 3), PAPER)
-    drawing.stroke(parse_svg_path(f"M0 {HIGH - LIST}L{WIDE} {HIGH - LIST}"), colours.main, 1.6)
-    row = min(58.0, (LIST - 36) / max(1, -(-len(shown) // 2)))
+    drawing.fill(build_rectangle(-3, PANEL_HEIGHT - LIST_HEIGHT, PANEL_WIDTH + 6, LIST_HEIGHT + 3), PAPER)
+    drawing.stroke(
+        parse_svg_path(f"M0 {PANEL_HEIGHT - LIST_HEIGHT}L{PANEL_WIDTH} {PANEL_HEIGHT - LIST_HEIGHT}"), colours.main, 1.6
+    )
+    row = min(58.0, (LIST_HEIGHT - 36) / max(1, -(-len(shown) // 2)))
     size = min(20.0, *(162 / max(1, type_.bold.wide(goal.name, 1)) for goal in shown)) if shown else 0
     for number, goal in enumerate(shown):
-        left, top = 24 + 286 * (number % 2), HIGH - LIST + 12 + row * (number // 2)
+        left, top = 24 + 286 * (number % 2), PANEL_HEIGHT - LIST_HEIGHT + 12 + row * (number // 2)
         drawing.fill(build_rectangle(left, top, 34, 34, 5), colours.main)
         draw_pictogram(drawing, goal.symbol, (left + 17, top + 17), 25, (WHITE, colours.main))
         drawing.words(goal.name, (left + 43, top + 17), size, type_.bold, colours.ink, most=162)
@@ -216,7 +231,7 @@ def _draw_destination_list(drawing: Drawing, face: Face, type_: Type, around: Su
 
 def _draw_scale_bar(drawing: Drawing, face: Face, type_: Type, scale: float) -> None:
     """Draw a scale bar of 100 metres."""
-    colours, right, y = face.palette, WIDE - 24, HIGH - 14
+    colours, right, y = face.palette, PANEL_WIDTH - 24, PANEL_HEIGHT - 14
     left = right - 100 * scale
     drawing.stroke(parse_svg_path(f"M{left} {y - 5}L{left} {y}L{right} {y}L{right} {y - 5}"), colours.main, 1.2)
     drawing.words("100 米", ((left + right) / 2, y - 3.4), 10.5, type_.plain, colours.ink, anchor="middle")
@@ -238,24 +253,28 @@ def heads_up(face: Face, type_: Type, around: Surroundings, heading: int, note: 
 
     """
     colours = face.palette
-    drawing = Drawing(WIDE, HIGH, f"{face.name} 导览图")
+    drawing = Drawing(PANEL_WIDTH, PANEL_HEIGHT, f"{face.name} 导览图")
     view = _MapProjection(heading, min(1.3, 270 / max([100.0, *(math.hypot(*goal.at) for goal in around.goals)])))
     drawing.ground(PAPER)
     _draw_base_map(drawing, face, around, view)
     taken = _draw_destination_tiles(drawing, face, around, view)
-    _draw_street_names(drawing, around, view, (type_.plain, colours.quiet), [*taken, (WIDE - 34, HEAD + 44)])
+    _draw_street_names(
+        drawing, around, view, (type_.plain, colours.quiet), [*taken, (PANEL_WIDTH - 34, HEADER_HEIGHT + 44)]
+    )
     _draw_destination_list(drawing, face, type_, around)
-    drawing.fill(build_rectangle(-3, -3, WIDE + 6, HEAD + 3), colours.main)
+    drawing.fill(build_rectangle(-3, -3, PANEL_WIDTH + 6, HEADER_HEIGHT + 3), colours.main)
     draw_logo_mark(drawing, face, (22, 14), 56, "reversed")
     drawing.words(face.name, (94, 52), 30, type_.serif, PAPER, most=290, spacing=0.04)
-    drawing.words("您在这里", (WIDE - 24, 49), 27, type_.bold, colours.gold, anchor="end")
-    drawing.words("You are here", (WIDE - 24, 68), 12, type_.plain, colours.soft, anchor="end")
-    drawing.fill(build_circle(9, WIDE - 150, 40), WHITE)
-    drawing.fill(build_circle(7, WIDE - 150, 40), HERE_RED)
-    north = parse_svg_path("M0 -15L6.5 9L0 4L-6.5 9Z").turned(-heading).moved(WIDE - 34, HEAD + 34)
-    drawing.fill(build_circle(21, WIDE - 34, HEAD + 34), WHITE)
+    drawing.words("您在这里", (PANEL_WIDTH - 24, 49), 27, type_.bold, colours.gold, anchor="end")
+    drawing.words("You are here", (PANEL_WIDTH - 24, 68), 12, type_.plain, colours.soft, anchor="end")
+    drawing.fill(build_circle(9, PANEL_WIDTH - 150, 40), WHITE)
+    drawing.fill(build_circle(7, PANEL_WIDTH - 150, 40), HERE_RED)
+    north = parse_svg_path("M0 -15L6.5 9L0 4L-6.5 9Z").turned(-heading).moved(PANEL_WIDTH - 34, HEADER_HEIGHT + 34)
+    drawing.fill(build_circle(21, PANEL_WIDTH - 34, HEADER_HEIGHT + 34), WHITE)
     drawing.fill(north, colours.main)
-    drawing.words("北", (WIDE - 34, HEAD + 69), 12, type_.bold, colours.main, anchor="middle")
-    drawing.words(note, (24, HIGH - 13), 10.5, type_.plain, colours.quiet, most=WIDE - 72 - 100 * view.scale)
+    drawing.words("北", (PANEL_WIDTH - 34, HEADER_HEIGHT + 69), 12, type_.bold, colours.main, anchor="middle")
+    drawing.words(
+        note, (24, PANEL_HEIGHT - 13), 10.5, type_.plain, colours.quiet, most=PANEL_WIDTH - 72 - 100 * view.scale
+    )
     _draw_scale_bar(drawing, face, type_, view.scale)
     return drawing

@@ -16,7 +16,7 @@ import osmium.osm
 
 from mulin.engines.reach.errors import BadExtract
 
-HEAD, CHUNK = 4096, 2**20
+HEADER_BYTES, CHUNK = 4096, 2**20
 MOST_BYTES = 2 * 2**30  # once unpacked
 _FILE_SIGNATURES = (  # the first that fits; those after `opl` are files that people pick by mistake
     ("pbf", rb"(?s).{4}\n\tOSMHeader"),
@@ -29,7 +29,7 @@ _FILE_SIGNATURES = (  # the first that fits; those after `opl` are files that pe
     ("page", rb"(?is).*?<html|You requested too many"),
     ("other-map", rb"(?s)(?:\xef\xbb\xbf)?\s*\{|.*?<(?:kml|gpx)|\x00\x00\x27\x0a|SQLite format"),
 )
-READABLE = frozenset({"pbf", "o5m", "osm", "opl"})
+READABLE_FORMATS = frozenset({"pbf", "o5m", "osm", "opl"})
 _SETTLEMENTS = frozenset({"city", "town", "borough", "suburb", "quarter", "neighbourhood", "village", "hamlet"})
 _DECOMPRESSION_ERRORS = (EOFError, OSError, lzma.LZMAError, zlib.error)
 
@@ -59,7 +59,7 @@ def detect_format(file: IO[bytes]) -> str:
     Returns
     -------
     str
-        One of `READABLE`, or `empty`, `zip`, `picture`, `page`, `other-map`, `cut`, `unknown`.
+        One of `READABLE_FORMATS`, or `empty`, `zip`, `picture`, `page`, `other-map`, `cut`, `unknown`.
 
     Examples
     --------
@@ -69,7 +69,7 @@ def detect_format(file: IO[bytes]) -> str:
 
     """
     try:
-        head = _open_unpacked(file).read(HEAD)
+        head = _open_unpacked(file).read(HEADER_BYTES)
     except _DECOMPRESSION_ERRORS:
         return "cut"
     return next((name for name, sign in _FILE_SIGNATURES if re.match(sign, head)), "unknown")
@@ -85,7 +85,7 @@ def unpack_extract(file: IO[bytes], folder: Path) -> Path:
 
     """
     kind = detect_format(file)
-    if kind not in READABLE:
+    if kind not in READABLE_FORMATS:
         raise BadExtract("不是 OSM 数据")
     path, source = folder / f"map.{kind}", _open_unpacked(file)
     with path.open("wb") as out:

@@ -10,7 +10,7 @@ import numpy as np
 MILLION = 1_000_000
 ROUNDS = 200
 TOLERANCE = 1e-9
-LIGHTEST, HEAVIEST = 0.25, 4.0  # of the mean weight
+MIN_RELATIVE_WEIGHT, MAX_RELATIVE_WEIGHT = 0.25, 4.0  # of the mean weight
 
 
 @dataclass(frozen=True)
@@ -73,7 +73,7 @@ def weigh(base: Sequence[int], margins: Sequence[tuple[Sequence[str], Mapping[st
             worst = max(worst, float(np.abs(factor - 1).max(initial=0)))
         if worst < TOLERANCE:
             break
-    cut = np.clip(weights, LIGHTEST, HEAVIEST)
+    cut = np.clip(weights, MIN_RELATIVE_WEIGHT, MAX_RELATIVE_WEIGHT)
     trimmed = int((np.abs(cut - weights) > TOLERANCE).sum())
     # Trimming changed the total, so scale back to a mean weight of 1.
     cut *= count / cut.sum()

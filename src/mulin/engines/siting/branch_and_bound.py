@@ -42,7 +42,7 @@ class BranchAndBoundResult:
     nodes: int
 
 
-class _Better(Exception):  # noqa: N818  not an error: a cheaper choice turned up, the tree starts again with it
+class _CheaperChoiceFound(Exception):  # noqa: N818  not an error: a cheaper choice turned up, the tree starts again with it
     """A signal that a cheaper choice of sites was found, so that branch and bound restarts with it."""
 
     def __init__(self, upper: int, chosen: Ints) -> None:
@@ -82,7 +82,7 @@ def run_branch_and_bound(
             certificate, lower, nodes = _explore_branch_tree(
                 problem, root, upper, scale, (max_nodes - spent, deadline), kernel=kernel
             )
-        except _Better as better:
+        except _CheaperChoiceFound as better:
             # Where one better choice was, there may be others: look round before starting again.
             chosen = run_local_search(problem, 400, seed=spent + 1, start=better.chosen, kernel=kernel)
             upper, spent = problem.compute_total_cost(chosen), spent + 1
@@ -116,7 +116,7 @@ def _explore_branch_tree(
     if (upper - bound) * SMALL_GAP_DIVISOR <= upper:
         start, leaning = refine_prices_by_lp(small, status, root.price, scale)
     if leaning is not None and small.compute_total_cost(leaning) < upper:
-        raise _Better(small.compute_total_cost(leaning), keep[leaning])
+        raise _CheaperChoiceFound(small.compute_total_cost(leaning), keep[leaning])
     stack = [(status, start, split, OUT), (status, start, split, IN)]
     while stack:
         status, price, site, state = stack.pop()
@@ -127,7 +127,7 @@ def _explore_branch_tree(
         if not out_of_time:
             found = run_subgradient_ascent(small, status, price, NODE_SETTINGS, upper=upper, scale=scale, kernel=kernel)
             if found.upper < upper and found.chosen is not None:
-                raise _Better(found.upper, keep[found.chosen])
+                raise _CheaperChoiceFound(found.upper, keep[found.chosen])
             price = found.price
         earn = None if found is None else found.earn
         bound, status = bound_branch_node(small.cost, price, status, scale=scale, p=problem.p, upper=upper, earn=earn)
@@ -136,7 +136,7 @@ def _explore_branch_tree(
             branches.append(-1)
             lower = min(lower, bound)
             if bound < upper and _has_one_choice_left(status, problem.p):
-                raise _Better(bound, keep[np.flatnonzero(_get_remaining_sites(status, problem.p))])
+                raise _CheaperChoiceFound(bound, keep[np.flatnonzero(_get_remaining_sites(status, problem.p))])
             continue
         split = _choose_branching_site(status, found.often)
         branches.append(int(small.sites[split]))

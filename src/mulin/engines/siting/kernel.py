@@ -8,14 +8,14 @@ from typing import Any
 
 from numpy.typing import NDArray
 
-from mulin.compiled import load
+from mulin.compiled import load_c_library
 
 _SOURCE = Path(__file__).with_name("kernel.c")
 
 
 def load_c_kernel() -> Any | None:
     """Return the compiled siting library, or None if it cannot be compiled."""
-    loaded = load(_SOURCE)
+    loaded = load_c_library(_SOURCE)
     if loaded is not None:
         loaded.siting_search.restype = loaded.siting_ascend.restype = ctypes.c_longlong
     return loaded

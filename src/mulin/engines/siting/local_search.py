@@ -70,7 +70,7 @@ def _spread_seed(seed: int) -> int:
     return 0x9E3779B97F4A7C15 * seed % 2**63 | 1
 
 
-def _generate_random(seed: int) -> Iterator[int]:
+def _generate_xorshift_numbers(seed: int) -> Iterator[int]:
     """Yield the same pseudo-random numbers as the C kernel, so that both searches make the same swaps."""
     state = _spread_seed(seed)
     while True:
@@ -81,7 +81,7 @@ def _generate_random(seed: int) -> Iterator[int]:
 
 
 def _run_local_search_numpy(problem: MedianProblem, rounds: int, seed: int, chosen: Ints) -> Ints:
-    numbers, sites = _generate_random(seed), problem.cost.shape[1]
+    numbers, sites = _generate_xorshift_numbers(seed), problem.cost.shape[1]
     best, value = _descend_to_local_optimum(problem, chosen)
     movable = int((~problem.fixed[best]).sum())
     for _ in range(rounds if movable and problem.p < sites else 0):

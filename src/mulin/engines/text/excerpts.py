@@ -9,7 +9,7 @@ from typing import NamedTuple
 from mulin.engines.text.tokens import normal
 
 EXCERPT_LENGTH = 60  # characters shown in all, when there are more
-BEFORE = 15  # of them before the first word found
+CHARS_BEFORE_MATCH = 15  # of them before the first word found
 ELLIPSIS = "…"
 
 
@@ -80,7 +80,7 @@ def build_search_excerpt(text: str, words: Sequence[str], around: int = EXCERPT_
     start, stop = 0, len(text)
     if stop > around:
         first = hits[0][0] if hits else 0
-        start = max(0, min(first - min(BEFORE, around // 4), stop - around))
+        start = max(0, min(first - min(CHARS_BEFORE_MATCH, around // 4), stop - around))
         stop = start + around
     pieces = [ExcerptPart(ELLIPSIS, found=False)] if start else []
     at = start

@@ -18,7 +18,7 @@ import scipy
 from mulin.engines.text.tokens import normal
 
 _BITS = 21  # a code point is below 2**21
-LONGEST = 3
+MAX_NGRAM_LENGTH = 3
 Grams = npt.NDArray[np.int64]
 Floats = npt.NDArray[np.float32]
 

@@ -16,9 +16,9 @@ from mulin.engines.typeset.fonts import FontBook
 ALLOWED_INVISIBLE: Final = frozenset(
     "\u200b\u200c\u200d\u2060" + "".join(map(chr, [*range(0xFE00, 0xFE10), *range(0xE0100, 0xE01F0)]))
 )
-BREAKS: Final = re.compile("\r\n|[\n\r\v\f\x85\u2028\u2029]")
+LINE_BREAKS: Final = re.compile("\r\n|[\n\r\v\f\x85\u2028\u2029]")
 ZERO_WIDTH_SPACE: Final = "\u200b"
-SLIM: Final = re.compile("[a-ln-vx-z.,]")  # two thirds of a full character at most, also in bold
+NARROW_CHARACTERS: Final = re.compile("[a-ln-vx-z.,]")  # two thirds of a full character at most, also in bold
 CAN_BREAK_ANYWHERE: Final = re.compile(
     r"[\s\u200b\u2e80-\u9fff\uac00-\ud7a3\uf900-\ufaff\uff00-\uff60\U00020000-\U0003ffff]+|-(?=[A-Za-z])"
 )
@@ -68,7 +68,7 @@ class TextSanitizer:
 
     def make_printable(self, text: str, room: int | None = None) -> str:
         """Return a string with undrawable characters replaced and break points added to long runs."""
-        text = BREAKS.sub("\n", text).replace("\t", "    ")
+        text = LINE_BREAKS.sub("\n", text).replace("\t", "    ")
         # Drop invisible controls such as direction overrides, which could reverse a telephone number.
         text = "".join(char for char in text if char in ALLOWED_INVISIBLE or unicodedata.category(char) != "Cf")
         return _insert_break_points(self._replace_undrawable(text), room or self._room)
@@ -90,7 +90,7 @@ class TextSanitizer:
 
 def _estimate_text_width(run: str) -> float:
     """Return an upper bound of a string's width, in full-width characters."""
-    return len(run) - len(SLIM.findall(run)) / 3
+    return len(run) - len(NARROW_CHARACTERS.findall(run)) / 3
 
 
 def _insert_break_points(text: str, room: int) -> str:

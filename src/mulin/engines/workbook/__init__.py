@@ -8,9 +8,9 @@ from mulin.engines.workbook.detection import read_form
 from mulin.engines.workbook.filling import empty_form, fill_document, fill_sheet
 from mulin.engines.workbook.layout import Blank, Column, Document, Filled, Layout, Part, Problem, ReadBackError, Row
 from mulin.engines.workbook.package import BadWorkbookError
-from mulin.engines.workbook.references import Area, name_cell
+from mulin.engines.workbook.references import Area, format_cell_reference
 from mulin.engines.workbook.sheet import Cell, CellRefusedError, Sheet, Value
-from mulin.engines.workbook.writer import spell_value
+from mulin.engines.workbook.writer import format_value_for_column
 
 __all__ = [
     "Area",
@@ -33,7 +33,7 @@ __all__ = [
     "empty_form",
     "fill_document",
     "fill_sheet",
-    "name_cell",
+    "format_cell_reference",
+    "format_value_for_column",
     "read_form",
-    "spell_value",
 ]

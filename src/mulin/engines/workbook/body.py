@@ -27,7 +27,7 @@ _DUMMY_VALUE = re.compile(r"^(?:张三|李四|王五|赵六)$|某某|^.某$|(?<!
 _PLACE = re.compile(r"街道|乡镇|区县|社区")
 _FIRST_IS_EXAMPLE = re.compile(r"(?:第一|首)[行条].{0,6}[示样范]例")
 _DOTS = re.compile(r"[.…·]{2,}|…")
-BAND = re.compile("岁|网格(?![员长])")
+AGE_OR_GRID_HEADING = re.compile("岁|网格(?![员长])")
 MOST_EXAMPLES = 3
 
 
@@ -47,14 +47,14 @@ class TableBody:
     second_table: bool = False
 
 
-def is_dots(value: Value) -> bool:
+def is_ellipsis_cell(value: Value) -> bool:
     """Return whether a cell holds only an ellipsis, which stands for more rows of the same kind."""
     return isinstance(value, str) and bool(_DOTS.fullmatch(value.strip()))
 
 
 def is_placeholder_value(value: Value) -> bool:
     """Return whether a cell's content is only a placeholder for a value."""
-    return isinstance(value, str) and (is_placeholder_text(value) or is_dots(value))
+    return isinstance(value, str) and (is_placeholder_text(value) or is_ellipsis_cell(value))
 
 
 class _RowClassifier:
@@ -238,7 +238,7 @@ def read_table_body(
     while page := next((row for row in below if scanner.is_repeated_header(row)), 0):  # the next printed page
         names = [row for row in below if row < page and _is_second_table_title(grid, row, heads)]
         if names:
-            bands = {row: _read_band(grid, row) for row in (heads.top - 1, names[-1])}
+            bands = {row: _read_section_heading(grid, row) for row in (heads.top - 1, names[-1])}
             if not all(bands.values()):
                 break
             body.sections |= bands  # one list, with its heads repeated for each age band or grid
@@ -260,10 +260,14 @@ def read_table_body(
     return body
 
 
-def _read_band(grid: SheetView, row: int) -> str:
+def _read_section_heading(grid: SheetView, row: int) -> str:
     """Return a row's only text if it names an age band or a grid, else ""; a form's title does not count."""
     texts = [remove_spaces_nfkc(text) for text in grid.list_texts(row).values()]
-    return texts[0] if len(texts) == 1 and BAND.search(texts[0]) and not re.search(r"[表册单账]|:$", texts[0]) else ""
+    return (
+        texts[0]
+        if len(texts) == 1 and AGE_OR_GRID_HEADING.search(texts[0]) and not re.search(r"[表册单账]|:$", texts[0])
+        else ""
+    )
 
 
 def _is_second_table_title(grid: SheetView, row: int, heads: TableHeader) -> bool:

@@ -26,7 +26,7 @@ from mulin.engines.workbook.references import (
     REFERENCE,
     Area,
     RowInsertion,
-    name_cell,
+    format_cell_reference,
     parse_area,
     unquote_sheet_name,
 )
@@ -131,7 +131,7 @@ class Workbook:
         if count <= 0:
             return
         if sheet.protected or max(sheet.extent.bottom, after) + count > LAST_ROW:
-            raise CellRefusedError("locked" if sheet.protected else "too-long", name_cell(after + 1, 1))
+            raise CellRefusedError("locked" if sheet.protected else "too-long", format_cell_reference(after + 1, 1))
         self._rules.clear()
         try:
             apply_row_insertion(self.package, self._root, self.sheets, sheet, RowInsertion(sheet.name, after, count))

@@ -9,7 +9,7 @@ from decimal import Decimal
 from mulin.engines.workbook.copies import RawValue
 from mulin.engines.workbook.formulas import NoResultError, compile_formula
 from mulin.engines.workbook.package import Element
-from mulin.engines.workbook.references import Area, name_cell
+from mulin.engines.workbook.references import Area, format_cell_reference
 from mulin.engines.workbook.sheet import Sheet, clear_cell, store_cell_value
 
 MOST_CELLS_READ = 5_000_000  # by all formulas together; a running total in every row reads the square of the rows
@@ -91,7 +91,7 @@ class _Calculation:
             elif self.sheet.copies:
                 self.sheet.copies.values[key[0]][key[1]] = result
             if result is None:
-                yield f"{self.sheet.name}!{name_cell(*key)}"
+                yield f"{self.sheet.name}!{format_cell_reference(*key)}"
 
 
 def recompute_all_formulas(sheets: list[Sheet]) -> list[str]:

@@ -14,7 +14,7 @@ from mulin.engines.workbook.grid import SheetView
 from mulin.engines.workbook.headers import TableHeader
 from mulin.engines.workbook.layout import Column
 from mulin.engines.workbook.package import MAIN
-from mulin.engines.workbook.references import name_cell
+from mulin.engines.workbook.references import format_cell_reference
 from mulin.engines.workbook.sheet import read_string_element
 from mulin.engines.workbook.slots import find_text_slots
 
@@ -131,7 +131,7 @@ class _ColumnDescriber:
     def describe_column(self, column: Column, others: Sequence[Column]) -> Column:
         grid, number, row = self.grid, column.number, self.rows[-1]
         rules = [rule for one in {self.rows[0], row} for rule, _ in self.book.list_rules(grid.sheet, one, number)]
-        comments = [self.comments.get(name_cell(head, number), "") for head in self.heads.rows]
+        comments = [self.comments.get(format_cell_reference(head, number), "") for head in self.heads.rows]
         texts = [column.hint, *comments, *(rule.get("prompt", "") for rule in rules)]
         hint = " ".join(dict.fromkeys(" ".join(text.split()) for text in texts if text.strip()))
         plain, said = ";".join(hints.split_sentences([hint])), _find_notes_about_column(column, others, self.sentences)
@@ -163,7 +163,7 @@ class _ColumnDescriber:
         column = replace(
             column,
             hint=hint,
-            required=column.required or bool(_REQUIRED.search(hint)) or any(map(_says_required, said)),
+            required=column.required or bool(_REQUIRED.search(hint)) or any(map(_hint_says_required, said)),
             choices=choices,
             codes=codes,
             formula=all(grid.sheet.has_formula(one, number) for one in (self.body.free[:1] or self.rows)),
@@ -178,7 +178,7 @@ class _ColumnDescriber:
         return replace(column, date_pattern=self.find_date_pattern(column, said))
 
 
-def _says_required(said: str) -> bool:
+def _hint_says_required(said: str) -> bool:
     return bool(_REQUIRED.search(re.split("[,;]", said)[0]))
 
 

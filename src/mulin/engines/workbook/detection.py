@@ -168,12 +168,12 @@ def _treat_zeros_as_empty(grid: SheetView, rows: list[Row], edge: int) -> list[R
     ]
 
 
-def _read_counts(
+def _read_count_table(
     grid: SheetView, body: TableBody, columns: Sequence[Column], labels: Sequence[int], unit: int
 ) -> tuple[list[Row], list[Row], list[Column]]:
     """Return a count table's labelled rows, totals and columns; side-by-side halves get separate rows."""
     edge = max([*labels, unit])
-    halves = parts.find_halves(grid, body, columns, labels, edge)
+    halves = parts.find_count_table_offsets(grid, body, columns, labels, edge)
     ends = [*(columns[0].number + half for half in halves[1:]), columns[-1].number + 1]
     numbering = next((_NUMBERED.get(one.heading) for one in columns if one.number == labels[0]), None)
     # Of two halves only one may be a total, so such a row is named like any other.
@@ -182,7 +182,7 @@ def _read_counts(
     for half, end in zip(halves, ends, strict=True):
         span = range(max(labels) + half + 1 if half else 1, end)
         own = _treat_zeros_as_empty(
-            grid, [parts.cut_row(_read_row(grid, one, columns), span) for one in numbers], max(labels)
+            grid, [parts.slice_row_columns(_read_row(grid, one, columns), span) for one in numbers], max(labels)
         )
         named = _label_count_rows(grid, body, own, [label + half for label in labels], unit and unit + half)
         rows += [one for one in named if len(halves) == 1 or grid.read_text(one.number, labels[0] + half)]
@@ -200,7 +200,7 @@ def _read_table(
     named = build_columns_from_headers(grid, heads)
     if not named:
         raise BadWorkbookError("no-table")
-    bare, lists = parts.split_lists(named)
+    bare, lists = parts.split_side_by_side_lists(named)
     body = read_table_body(
         grid, heads, [one.number for one in bare], {one.number for one in bare if one.serial}, examples
     )
@@ -217,7 +217,7 @@ def _read_table(
     elif not labels or (kind or ("rows" if identifying else "counts")) != "counts":
         kind = "rows"
     else:
-        kind, (rows, totals, named) = "counts", _read_counts(grid, body, named, labels, unit)
+        kind, (rows, totals, named) = "counts", _read_count_table(grid, body, named, labels, unit)
     doubts: dict[LayoutDoubt, bool] = {
         "heads": not heads.sure,
         "example": body.unsure_example,
@@ -235,8 +235,8 @@ def _read_table(
         label_columns=tuple(labels) if kind == "counts" else (),
         protected=grid.sheet.protected,
         open_ended=body.open_ended,
-        panels=(0,) if rows else parts.find_panels(named),
-        parts=() if kind == "counts" else lists or parts.find_sections(body),
+        panels=(0,) if rows else parts.find_panel_offsets(named),
+        parts=() if kind == "counts" else lists or parts.find_table_sections(body),
         doubts=tuple(doubt for doubt, holds in doubts.items() if holds),
     )
     around = grid.list_fields(_list_rows_outside_table(grid, layout))

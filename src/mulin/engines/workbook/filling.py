@@ -5,7 +5,7 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Mapping, Sequence
 
-from mulin.engines.workbook.body import is_dots, is_placeholder_value
+from mulin.engines.workbook.body import is_ellipsis_cell, is_placeholder_value
 from mulin.engines.workbook.book import Workbook
 from mulin.engines.workbook.copies import NOT_XML
 from mulin.engines.workbook.detection import (
@@ -17,7 +17,7 @@ from mulin.engines.workbook.detection import (
 from mulin.engines.workbook.labels import find_form_blanks, plan_blank_edits
 from mulin.engines.workbook.layout import Column, Document, Filled, Layout, Problem, ReadBackError
 from mulin.engines.workbook.package import MAIN, BadWorkbookError, OfficePackage
-from mulin.engines.workbook.references import LAST_ROW, name_cell, parse_area
+from mulin.engines.workbook.references import LAST_ROW, format_cell_reference, parse_area
 from mulin.engines.workbook.sheet import CellRefusedError, Value
 from mulin.engines.workbook.slots import Answer, apply_text_edits
 from mulin.engines.workbook.word import WordFile
@@ -118,7 +118,7 @@ class _TableWriter(FormWriter):
         writable = [column.number for column in layout.columns if column.writable]
         self.free = [row for row in self.free if not all(self.grid.is_locked(row, one) for one in writable)]
         for row in self.free[:count]:  # a row of dots stands for further rows like the prepared ones
-            if any(map(is_dots, self.shown.get(row, {}).values())):
+            if any(map(is_ellipsis_cell, self.shown.get(row, {}).values())):
                 self.write_prefilled_values(row)
         missing = -(-count // len(layout.panels)) - len(self.free)
         last = max([*self.kept, *self.free, *layout.example_rows, layout.head_rows[1]])
@@ -178,7 +178,7 @@ class _TableWriter(FormWriter):
                 self.ensure_free_rows(len(own))
             added += self.added
             if self.write_rows(own, 0) < len(own):  # a further copy of the form would repeat the other parts
-                raise CellRefusedError("locked", name_cell(part.top, whole.columns[0].number + part.panel))
+                raise CellRefusedError("locked", format_cell_reference(part.top, whole.columns[0].number + part.panel))
         self.layout, self.added = whole, added
 
     def write_rows(self, rows: Sequence[Values], start: int) -> int:

@@ -9,7 +9,7 @@ from functools import cached_property
 
 from mulin.engines.workbook.labels import FormCell
 from mulin.engines.workbook.package import MAIN
-from mulin.engines.workbook.references import Area, name_cell
+from mulin.engines.workbook.references import Area, format_cell_reference
 from mulin.engines.workbook.sheet import Sheet, Value
 from mulin.engines.workbook.styles import read_bool_attribute
 
@@ -88,7 +88,10 @@ class SheetView:
                     text = "=" if self.sheet.has_formula(row, column) else text
                     fields.append(
                         FormCell(
-                            name_cell(row, column), area._replace(bottom=min(area.bottom, self.last)), text, framed
+                            format_cell_reference(row, column),
+                            area._replace(bottom=min(area.bottom, self.last)),
+                            text,
+                            framed,
                         )
                     )
         return fields

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from lxml import etree
 
 from mulin.engines.workbook.package import MAIN, Element, OfficePackage
-from mulin.engines.workbook.references import RowInsertion, name_cell, parse_area
+from mulin.engines.workbook.references import RowInsertion, format_cell_reference, parse_area
 from mulin.engines.workbook.sheet import CELL, Sheet
 
 DRAWING = "{http://schemas.openxmlformats.org/drawingml/2006/spreadsheetDrawing}"
@@ -61,7 +61,7 @@ def _shift_formula_references(package: OfficePackage, sheet: Sheet, insertion: R
 def _renumber_row(row: Element, columns: Sequence[int], number: int) -> None:
     row.set("r", str(number))
     for column, cell in zip(columns, row.iterchildren(CELL), strict=True):
-        cell.set("r", name_cell(number, column))
+        cell.set("r", format_cell_reference(number, column))
 
 
 def _shift_rows_down(sheet: Sheet, insertion: RowInsertion) -> None:

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from mulin.engines.workbook.body import BAND, TableBody
+from mulin.engines.workbook.body import AGE_OR_GRID_HEADING, TableBody
 from mulin.engines.workbook.grid import SheetView, looks_like_data
 from mulin.engines.workbook.hints import split_heading
 from mulin.engines.workbook.layout import Column, Part, Row
 from mulin.engines.workbook.references import LAST_ROW
 
 
-def find_panels(columns: Sequence[Column]) -> tuple[int, ...]:
+def find_panel_offsets(columns: Sequence[Column]) -> tuple[int, ...]:
     """Return the column offset of each repetition of a table's columns, as in a list printed in two halves."""
     names = [column.heads for column in columns]
     listing = any(one.serial or one.heads == ("姓名",) for one in columns)
@@ -22,22 +22,22 @@ def find_panels(columns: Sequence[Column]) -> tuple[int, ...]:
     return (0,)
 
 
-def split_lists(columns: Sequence[Column]) -> tuple[list[Column], tuple[Part, ...]]:
+def split_side_by_side_lists(columns: Sequence[Column]) -> tuple[list[Column], tuple[Part, ...]]:
     """Split lists that stand side by side under their own headings into shared columns and one part each."""
     if all(len(one.heads) > 1 for one in columns):
         bare = [replace(one, heads=one.heads[1:], serial=one.heads[1:] == ("序号",)) for one in columns]
-        panels = find_panels(bare)
+        panels = find_panel_offsets(bare)
         width = len(columns) // len(panels)
         labels = [one.heads[0] for one in columns[::width]]
         headed = [one.heads[0] for one in columns] == [label for label in labels for _ in range(width)]
         # 老人 and 志愿者 over the same headings are one list of pairs.
-        apart = any(one.serial for one in bare) or all(map(BAND.search, labels))
+        apart = any(one.serial for one in bare) or all(map(AGE_OR_GRID_HEADING.search, labels))
         if headed and apart and len(set(labels)) == len(panels) > 1:
             return bare, tuple(Part(label, 1, LAST_ROW, panel) for label, panel in zip(labels, panels, strict=True))
     return list(columns), ()
 
 
-def find_sections(body: TableBody) -> tuple[Part, ...]:
+def find_table_sections(body: TableBody) -> tuple[Part, ...]:
     """Return a table's sections under banner rows; empty unless there are several."""
     tops = sorted(body.sections)
     rows = [*body.free, *body.entries, *body.examples]
@@ -49,7 +49,7 @@ def find_sections(body: TableBody) -> tuple[Part, ...]:
     return tuple(parts) if len({part.label for part in parts}) > 1 else ()
 
 
-def find_halves(
+def find_count_table_offsets(
     grid: SheetView, body: TableBody, columns: Sequence[Column], labels: Sequence[int], edge: int
 ) -> list[int]:
     """Return the column offsets at which a count table starts again with other labels: 项目 数量 项目 数量."""
@@ -63,7 +63,7 @@ def find_halves(
     return [0, *filter(has_labels_at_offset, distances)]
 
 
-def cut_row(row: Row, columns: range) -> Row:
+def slice_row_columns(row: Row, columns: range) -> Row:
     """Return a copy of a table row that keeps only the given columns."""
     values = {column: value for column, value in row.values.items() if column in columns}
     return replace(row, values=values, open=tuple(column for column in row.open if column in columns))

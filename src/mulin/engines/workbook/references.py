@@ -30,7 +30,7 @@ class Area(NamedTuple):
         return self.top <= row <= self.bottom and self.left <= column <= self.right
 
     def __str__(self) -> str:
-        first, last = name_cell(self.top, self.left), name_cell(self.bottom, self.right)
+        first, last = format_cell_reference(self.top, self.left), format_cell_reference(self.bottom, self.right)
         return first if first == last else f"{first}:{last}"
 
 
@@ -46,12 +46,12 @@ def parse_column_letters(letters: str) -> int:
     return sum((ord(letter) - ord("A") + 1) * 26**place for place, letter in enumerate(reversed(letters)))
 
 
-def name_cell(row: int, column: int) -> str:
+def format_cell_reference(row: int, column: int) -> str:
     """Return a cell's reference in A1 notation.
 
     Examples
     --------
-    >>> name_cell(9, 28)
+    >>> format_cell_reference(9, 28)
     'AB9'
 
     """

@@ -18,7 +18,13 @@ from mulin.engines.workbook.copies import (
     unescape_cell_text,
 )
 from mulin.engines.workbook.package import MAIN, Element
-from mulin.engines.workbook.references import Area, copy_formula, name_cell, parse_area, parse_column_letters
+from mulin.engines.workbook.references import (
+    Area,
+    copy_formula,
+    format_cell_reference,
+    parse_area,
+    parse_column_letters,
+)
 from mulin.engines.workbook.styles import CellStyle, StyleTable, StyleVariant, read_bool_attribute
 
 ROW, CELL, FORMULA, VALUE, INLINE, TEXT = (f"{MAIN}{tag}" for tag in ("row", "c", "f", "v", "is", "t"))
@@ -102,7 +108,7 @@ class Sheet:
                     column = parse_column_letters(name.rstrip("0123456789"))
                 else:
                     column += 1
-                    cell.set("r", name_cell(number, column))
+                    cell.set("r", format_cell_reference(number, column))
                 self.cells[number][column] = cell
         self.index_merges()
 
@@ -256,7 +262,7 @@ class Sheet:
             return cell
         style = self._get_style_index(row, column)
         self._get_or_create_row(row)
-        cell = self.cells[row][column] = etree.Element(CELL, r=name_cell(row, column))
+        cell = self.cells[row][column] = etree.Element(CELL, r=format_cell_reference(row, column))
         if style:
             cell.set("s", str(style))
         _insert_element_in_order(self.rows[row], self.cells[row], column)
@@ -272,15 +278,15 @@ class Sheet:
 
         """
         if self.protected and self.read_style(row, column).locked:
-            raise CellRefusedError("locked", name_cell(row, column))
+            raise CellRefusedError("locked", format_cell_reference(row, column))
         if row in self._merges and (merge := self.find_merge(row, column)) and merge[:2] != (row, column):
-            raise CellRefusedError("merged", name_cell(row, column))
+            raise CellRefusedError("merged", format_cell_reference(row, column))
         if self.has_formula(row, column):
-            raise CellRefusedError("formula", name_cell(row, column))
+            raise CellRefusedError("formula", format_cell_reference(row, column))
         if not isinstance(value, str):
             raw = self._convert_to_stored_value(row, column, value)
         elif len(value) > LONGEST_TEXT:
-            raise CellRefusedError("too-long", name_cell(row, column))
+            raise CellRefusedError("too-long", format_cell_reference(row, column))
         else:
             raw = value or None
         if self.copies and row in self._copied:

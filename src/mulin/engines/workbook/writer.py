@@ -14,7 +14,7 @@ from mulin.engines.workbook.labels import BlankLocation, plan_blank_edits
 from mulin.engines.workbook.layout import Column, Problem, ProblemReason
 from mulin.engines.workbook.package import BadWorkbookError
 from mulin.engines.workbook.readback import check_saved_sheet
-from mulin.engines.workbook.references import name_cell
+from mulin.engines.workbook.references import format_cell_reference
 from mulin.engines.workbook.sheet import CellRefusedError, Value, clear_cell
 from mulin.engines.workbook.slots import (
     Answer,
@@ -30,7 +30,7 @@ TALLEST_ROW = 409  # points
 DAY_WIDTHS = {False: 11, True: 15}  # digits, by whether the form has its own format, which may say 年月日
 
 
-def spell_value(column: Column, value: Value) -> Value:
+def format_value_for_column(column: Column, value: Value) -> Value:
     """Convert a value to the form that a column asks for: a tick, a code, a formatted date or text."""
     if isinstance(value, bool):
         if column.tick:
@@ -75,7 +75,7 @@ class FormWriter:
     def record_problem(self, reason: ProblemReason, row: int, column: int, index: int | None, value: Value) -> None:
         """Record a value that does not fit its cell, with the reason."""
         held = self.shown[row][column] if reason == "differs" else None
-        self.problems.append(Problem(reason, name_cell(row, column), column, index, value, held))
+        self.problems.append(Problem(reason, format_cell_reference(row, column), column, index, value, held))
 
     def write(self, row: int, column: int, value: Value, index: int | None = None) -> bool:
         """Write a value over a cell's content, and return whether the cell accepted it."""
@@ -93,7 +93,7 @@ class FormWriter:
         """Write a value into a table cell unless it holds a different one; `number` is the column in any panel."""
         given = value
         if type(value) is not str or column.codes:
-            value = spell_value(column, value)
+            value = format_value_for_column(column, value)
         if value is None or value == "":
             return
         held = self.shown[row].get(number) if row in self.shown else None

@@ -3,6 +3,6 @@
 `views` shows it, `sources` declares the searchable kinds of row, `querysets` filters each, and `query` runs them.
 """
 
-from mulin.portal.search.views import FEW, ROWS, show_search_results
+from mulin.portal.search.views import RESULTS_PER_PAGE, RESULTS_PER_SECTION, show_search_results
 
-__all__ = ["FEW", "ROWS", "show_search_results"]
+__all__ = ["RESULTS_PER_PAGE", "RESULTS_PER_SECTION", "show_search_results"]

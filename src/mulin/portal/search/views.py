@@ -43,7 +43,7 @@ from mulin.portal.search.query import SearchSource, search_all_sources
 from mulin.portal.search.sources import FOR_ALL, FOR_STAFF
 from mulin.portal.templatetags.mulin import day
 
-FEW, ROWS, DEEPEST = 5, 20, 50  # results of a section, of a page, and how many pages
+RESULTS_PER_SECTION, RESULTS_PER_PAGE, MAX_PAGES = 5, 20, 50  # results of a section, of a page, and how many pages
 STRAY_PUNCTUATION = " \t\r\n\u3000。，、；？！“”"  # what a dictation or a copied sentence leaves around the words
 PARTIAL_NUMBER = re.compile(r"[A-Za-z\d-]*\d{6}[\d-]*")  # of a register number, with its running number
 PLACE_FIELDS = ("place__kind", "place__name", "place__name_en")
@@ -210,8 +210,10 @@ def _search_other_sources(
 def _search_all_sections(
     sections: Sequence[StaffSearchSection], sources: Sequence[SearchSource], request: Request, words: str
 ) -> list[SectionResults]:
-    shown = [_search_staff_section(section, request.viewer, words, 0, FEW) for section in sections]
-    return [one for one in (*shown, *_search_other_sources(sources, request, words, 0, FEW)) if one.hits]
+    shown = [_search_staff_section(section, request.viewer, words, 0, RESULTS_PER_SECTION) for section in sections]
+    return [
+        one for one in (*shown, *_search_other_sources(sources, request, words, 0, RESULTS_PER_SECTION)) if one.hits
+    ]
 
 
 @declare_page_access(everybody=True)
@@ -230,14 +232,14 @@ def show_search_results(request: Request) -> HttpResponse:
     own = next((section for section in sections if section.code == request.GET.get("kind")), None)
     others = [source for source in sources if source.code == request.GET.get("kind")]
     asked = request.GET.get("page", "")
-    number = min(max(int(asked), 1), DEEPEST) if asked.isdecimal() and len(asked) < 4 else 1
+    number = min(max(int(asked), 1), MAX_PAGES) if asked.isdecimal() and len(asked) < 4 else 1
     meant = words
     if not normal(words):
         shown = []
     elif own:
-        shown = [_search_staff_section(own, viewer, words, (number - 1) * ROWS, ROWS)]
+        shown = [_search_staff_section(own, viewer, words, (number - 1) * RESULTS_PER_PAGE, RESULTS_PER_PAGE)]
     elif others:
-        shown = _search_other_sources(others, request, words, (number - 1) * ROWS, ROWS)
+        shown = _search_other_sources(others, request, words, (number - 1) * RESULTS_PER_PAGE, RESULTS_PER_PAGE)
     else:
         shown = _search_all_sections(sections, sources, request, words)
         # Nothing was found: try once more with a looser form of the query, if it differs.
@@ -252,6 +254,6 @@ def show_search_results(request: Request) -> HttpResponse:
         "shown": shown,
         "chosen": bool(own or others),
         "number": number,
-        "deepest": number == DEEPEST,
+        "deepest": number == MAX_PAGES,
     }
     return render(request, "portal/search.html" if works else "portal/search_all.html", context)

@@ -14,7 +14,7 @@ from django.utils.translation import ngettext
 from mulin.apps.care.models import Visit
 from mulin.apps.care.queries.pairs import select_managed_pairs
 from mulin.apps.voice.models import VoiceLink
-from mulin.apps.voice.queries.cached_counts import cache_count
+from mulin.apps.voice.queries.cached_counts import get_cached_count
 from mulin.core.gate import Viewer
 from mulin.core.places.queries import list_path_prefixes
 from mulin.core.records.days import end_of_day, start_of_day, to_local_date
@@ -86,4 +86,4 @@ def list_recurring_matters(viewer: Viewer, now: datetime) -> list[RecurringMatte
     links = VoiceLink.objects.filter(here, undone_at=None, voice__heard_at__gte=now - timedelta(days=TOPIC_DAYS))
     counted = links.values_list("matter__thread__number", "matter__title").annotate(n=Count("pk")).filter(n__gt=1)
     rows = counted.order_by("-n", "-matter__thread__number")[:TOPICS]
-    return cache_count(lambda: [RecurringMatter(*row) for row in rows], "topics", here, now=now)
+    return get_cached_count(lambda: [RecurringMatter(*row) for row in rows], "topics", here, now=now)

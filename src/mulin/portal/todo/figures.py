@@ -13,7 +13,7 @@ from django.utils.translation import ngettext
 
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries import voices
-from mulin.apps.voice.queries.cached_counts import cache_count
+from mulin.apps.voice.queries.cached_counts import get_cached_count
 from mulin.apps.voice.queries.matters import build_state_condition
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Outcome, Phase
 from mulin.core.gate import Viewer
@@ -93,7 +93,7 @@ def _count_matters_by_state(viewer: Viewer, now: datetime) -> dict[str, Any]:
 
 def _list_matter_figures(viewer: Viewer, now: datetime) -> list[DashboardFigure]:
     today = to_local_date(now)
-    n = cache_count(
+    n = get_cached_count(
         lambda: _count_matters_by_state(viewer, now), "todo", viewer.build_scope_filter("voice.read"), now=now
     )
     # A deadline at midnight belongs to the day before, hence the second.

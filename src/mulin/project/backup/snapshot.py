@@ -147,7 +147,7 @@ def _read_version(program: Path) -> list[int]:
     return [int(part) for part in re.findall(r"[0-9]+", program.parent.parent.name)]
 
 
-def find_tool(name: str) -> str | None:
+def find_postgres_program(name: str) -> str | None:
     """Return the path of a PostgreSQL program, from the newest installed version or else from the PATH."""
     newest = max(VERSIONS.glob(f"*/bin/{name}"), key=_read_version, default=None)
     return str(newest) if newest else shutil.which(name)
@@ -161,7 +161,7 @@ def locate_postgres_tool(name: str) -> str:
     Unusable
         It is not installed.
     """
-    found = find_tool(name)
+    found = find_postgres_program(name)
     if found is None:
         raise Unusable(f"没有 {name}。 {name} is missing. On Debian, as root: apt-get install postgresql-client")
     return found

@@ -16,11 +16,11 @@ from mulin.engines.typeset.fonts import FontBook, NoFont
 from mulin.project import command_errors, server_reports
 from mulin.project.backup import status
 from mulin.project.backup.refusals import Unusable
-from mulin.project.backup.snapshot import find_tool
+from mulin.project.backup.snapshot import find_postgres_program
 from mulin.project.checking import capacity
 from mulin.project.checking.finding import UNSAFE, WARNING, Finding
 
-LOW, VERY_LOW = 2 * 2**30, 200 * 2**20
+LOW_DISK_BYTES, VERY_LOW_DISK_BYTES = 2 * 2**30, 200 * 2**20
 OLD_BACKUP, OLD_DRILL = timedelta(days=2), timedelta(days=8)
 
 
@@ -48,8 +48,8 @@ def check_home_permissions(folder: Path) -> Iterator[Finding]:
 
 def check_disk_space(free: int) -> Iterator[Finding]:
     """Yield a finding if free disk space is low."""
-    if free < LOW:
-        level = UNSAFE if free < VERY_LOW else WARNING
+    if free < LOW_DISK_BYTES:
+        level = UNSAFE if free < VERY_LOW_DISK_BYTES else WARNING
         yield Finding(
             level, "disk", f"磁盘只剩 {free // 2**20} MB。", f"Only {free // 2**20} MB are free.",
             "请清出地方，或者换大一点的盘；备份也要占地方。", "Make room or use a larger disk; backups need some too.",
@@ -126,7 +126,7 @@ def _check_object_store() -> Iterator[Finding]:
 
 
 def _check_postgres_tools() -> Iterator[Finding]:
-    absent = [name for name in ("pg_dump", "pg_restore") if not find_tool(name)]
+    absent = [name for name in ("pg_dump", "pg_restore") if not find_postgres_program(name)]
     if connection.vendor == "postgresql" and absent:
         yield Finding(
             UNSAFE, "pg-tools", f"没有 {'、'.join(absent)}，备份做不成。",

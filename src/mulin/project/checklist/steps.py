@@ -47,14 +47,14 @@ def list_setup_steps(street: Place, viewer: Viewer, now: datetime) -> list[Setup
     """List the setup steps in dependency order, each with its progress."""
     homes, today = list(list_communities()), to_local_date(now)
     return [
-        _check_communities(homes),
-        _check_staff(homes, viewer, today),
-        _check_residents(homes, viewer),
-        _check_units(street, homes),
-        _check_routes(homes, today),
-        _check_phones(street, homes),
-        _check_backup(),
-        _check_first_report(viewer),
+        _build_communities_step(homes),
+        _build_staff_step(homes, viewer, today),
+        _build_residents_step(homes, viewer),
+        _build_units_step(street, homes),
+        _build_routes_step(homes, today),
+        _build_phones_step(street, homes),
+        _build_backup_step(),
+        _build_first_report_step(viewer),
     ]
 
 
@@ -76,7 +76,7 @@ def _build_link_via_office_role(label: str, name: str, verb: str, viewer: Viewer
     return Link(label, reverse("checklist:office", query={"then": name}))
 
 
-def _check_communities(homes: list[Place]) -> SetupStep:
+def _build_communities_step(homes: list[Place]) -> SetupStep:
     return SetupStep(
         "communities",
         _("社区和村"),
@@ -87,7 +87,7 @@ def _check_communities(homes: list[Place]) -> SetupStep:
     )
 
 
-def _check_staff(homes: list[Place], viewer: Viewer, today: date) -> SetupStep:
+def _build_staff_step(homes: list[Place], viewer: Viewer, today: date) -> SetupStep:
     roles = [code for code, role in ROLES.items() if "voice.record" in role.verbs]
     grants = RoleGrant.objects.current(today).filter(role__in=roles, login__is_active=True).select_related("login")
     staffed = {grant.place_id for grant in grants}
@@ -117,7 +117,7 @@ def _check_staff(homes: list[Place], viewer: Viewer, today: date) -> SetupStep:
     )
 
 
-def _check_residents(homes: list[Place], viewer: Viewer) -> SetupStep:
+def _build_residents_step(homes: list[Place], viewer: Viewer) -> SetupStep:
     present = Person.objects.filter(left_on=None, merged_into=None)
     people = present.count()
     kinds = dict(Place.objects.values_list("kind").annotate(count=Count("pk")).order_by())
@@ -143,7 +143,7 @@ def list_places_missing_unit(street: Place, homes: Sequence[Place]) -> list[Plac
     return [*([] if has_office else [street]), *(one for one in homes if (GroupKind.COMMITTEE, one.pk) not in bodies)]
 
 
-def _check_units(street: Place, homes: list[Place]) -> SetupStep:
+def _build_units_step(street: Place, homes: list[Place]) -> SetupStep:
     count, without = list_responsible_units().count(), list_places_missing_unit(street, homes)
     return SetupStep(
         "units",
@@ -156,7 +156,7 @@ def _check_units(street: Place, homes: list[Place]) -> SetupStep:
     )
 
 
-def _check_routes(homes: list[Place], today: date) -> SetupStep:
+def _build_routes_step(homes: list[Place], today: date) -> SetupStep:
     routes = Route.objects.filter(starts_on__lte=today, unit__in=list_responsible_units()).exclude(ends_on__lt=today)
     paths = list(routes.values_list("place_path", flat=True))
     without = [one for one in homes if not any(one.path.startswith(path) for path in paths)]
@@ -171,7 +171,7 @@ def _check_routes(homes: list[Place], today: date) -> SetupStep:
     )
 
 
-def _check_phones(street: Place, homes: list[Place]) -> SetupStep:
+def _build_phones_step(street: Place, homes: list[Place]) -> SetupStep:
     places = [street, *homes]
     without = [place for place in places if not place.phone]
     count = len(places) - len(without)
@@ -196,7 +196,7 @@ def find_last_backup_time() -> datetime | None:
     return backup.at if backup else done.values_list("ended_at", flat=True).first()
 
 
-def _check_backup() -> SetupStep:
+def _build_backup_step() -> SetupStep:
     made = find_last_backup_time()
     # The service makes one as soon as it starts, before any resident has been entered.
     first = Person.objects.aggregate(at=Min("added_at"))["at"]
@@ -214,7 +214,7 @@ def _check_backup() -> SetupStep:
     )
 
 
-def _check_first_report(viewer: Viewer) -> SetupStep:
+def _build_first_report_step(viewer: Viewer) -> SetupStep:
     count = Voice.objects.count()
     return SetupStep(
         "report",

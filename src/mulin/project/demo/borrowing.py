@@ -14,7 +14,7 @@ from mulin.apps.sharing.actions import boxes, cataloguing, reservations, station
 from mulin.apps.sharing.actions.cataloguing import ItemDetails, NewCopy
 from mulin.apps.sharing.actions.reservations import RequestedPeriod
 from mulin.apps.sharing.models import Copy, Item, ItemKind, Loan, Station
-from mulin.apps.sharing.personal_data import DAYS
+from mulin.apps.sharing.personal_data import RETENTION_DAYS
 from mulin.apps.sharing.rules.lending_terms import select_lending_terms
 from mulin.apps.timebank.actions import skills
 from mulin.core.access.actions.cards import get_or_create_resident_login, issue_neighbour_card
@@ -136,7 +136,11 @@ class LendingSeeder:
             out = now - self.chance.randint(25, 340) * DAY + timedelta(hours=7)
             back = out + self.chance.randint(5, 22) * DAY if copy.item.is_book else out + timedelta(hours=5)
             loan = _build_open_loan(copy, person, out, to_local_date(back))
-            loan.state, loan.closed_at, loan.person = Loan.State.BACK, back, person if now - back < DAYS * DAY else None
+            loan.state, loan.closed_at, loan.person = (
+                Loan.State.BACK,
+                back,
+                person if now - back < RETENTION_DAYS * DAY else None,
+            )
             if not copy.item.is_book:
                 loan.starts_at, loan.ends_at = out, end_of_day(loan.due_on)
                 if turn % 9 == 4:

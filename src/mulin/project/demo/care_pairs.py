@@ -30,12 +30,12 @@ from mulin.project.demo.rounds import FIRST_ROUND, LAST_ROUND, ROUND_INTERVAL_DA
 from mulin.project.demo.schedule import YEAR, get_demo_date
 from mulin.project.demo.staff import WORKERS
 
-PARTY, VOLUNTEERS = 100, 1000
+PARTY_HELPER_COUNT, VOLUNTEER_COUNT = 100, 1000
 PILOT_COMMUNITIES = ("GH", "YX", "XZ")  # who began
 NAMED, BEGUN, JOINED, EVERYWHERE = 12, FIRST_ROUND - 7, YEAR - 30, YEAR - 18
 ANSWERED, AGREED = 3, 4  # days until the letters are back, and from then until the first visits are agreed on
-SOONEST = 45
-ASKED = YEAR - 60  # residents ask a contact to get in touch
+EARLIEST_LEAVING_DAY = 45
+CONTACT_REQUEST_DAY = YEAR - 60  # residents ask a contact to get in touch
 SLOW_COMMUNITIES = {"HT", "PP"}  # where it once took three days
 OLD, RETIRED, ABLE = 75, 66, range(20, 72)
 MOST = 3  # of three residents one helps and one is helped, where there are few
@@ -53,7 +53,7 @@ def seed_care_pairs(stage: DemoContext, communities: set[str]) -> Iterator[Itera
             known.setdefault(home.partition(" ")[0], []).append(person)
     codes = sorted(known)
     sizes = [len(known[code]) for code in codes]
-    party, volunteers = apportion_total(PARTY, sizes), apportion_total(VOLUNTEERS, sizes)
+    party, volunteers = apportion_total(PARTY_HELPER_COUNT, sizes), apportion_total(VOLUNTEER_COUNT, sizes)
     for turn, code in enumerate(codes):
         if code in communities:
             most = len(known[code]) // MOST
@@ -78,10 +78,10 @@ def apportion_total(total: int, sizes: Sequence[int]) -> list[int]:
 
 
 def compute_helper_leaving_day(today: date) -> int:
-    """Return the demo day on which one helper leaves: the latest 15 May, but not before `SOONEST`."""
+    """Return the demo day on which one helper leaves: the latest 15 May, but not before `EARLIEST_LEAVING_DAY`."""
     may = date(today.year, 5, 15)
     may = may if may <= today else may.replace(year=today.year - 1)
-    return max(SOONEST, YEAR - (today - may).days)
+    return max(EARLIEST_LEAVING_DAY, YEAR - (today - may).days)
 
 
 def accept_proposed_pairs(desk: VisitScheduler, pairs: Sequence[Pair], now: datetime) -> None:
@@ -115,7 +115,7 @@ class PairingSeeder(VisitScheduler):
         self.colleague = stage.cast.get_other_colleague(community, self.worker.ref)
         self.free = self.chance.sample(people, len(people))
         self.schedule_on_day(NAMED, time(9, turn), self._appoint_contacts)
-        self.schedule_on_day(ASKED + turn, time(10), self._seed_contact_request)
+        self.schedule_on_day(CONTACT_REQUEST_DAY + turn, time(10), self._seed_contact_request)
         if community in PILOT_COMMUNITIES:
             self.schedule_on_day(BEGUN, time(14, turn), partial(self._enrol_participants, ["party"]))
             self.schedule_on_day(JOINED, time(14, turn), partial(self._enrol_participants, ["volunteer"]))

@@ -28,7 +28,7 @@ from mulin.project.demo.schedule import get_demo_date
 from mulin.project.demo.units import OFFICE
 
 STORY, XZ = "stamp-journey", "XZ"
-TALK, COUNCIL, POSTED, IN_FORCE, APPROVED = 41, 150, 151, 158, 221  # days of the year
+TALK_DAY, COUNCIL_DAY, POSTING_DAY, IN_FORCE_DAY, APPROVAL_DAY = 41, 150, 151, 158, 221  # days of the year
 MEMBERS, CAME = 24, 21
 OPENING_REMARK = (
     "我是社区的老党员，替楼下的人说一句：安置小区的人办一张证明，要先回老村盖章，再回来盖章，两头跑，鞋都跑破了。"
@@ -49,12 +49,12 @@ DUTY_TEXT, DAYS = "报齐服务中心的立项材料，批没批、缺什么，�
 def seed_community_centre(stage: DemoContext) -> Iterator[datetime]:
     """Seed the talk, the council decision and the follow-up duty of the community centre story."""
     yield from _seed_members_talk(stage)
-    council = MeetingSeeder(stage, XZ, get_demo_evening(stage, COUNCIL))
+    council = MeetingSeeder(stage, XZ, get_demo_evening(stage, COUNCIL_DAY))
     yield from _seed_council_decision(stage, council)
 
 
 def _seed_members_talk(stage: DemoContext) -> Iterator[datetime]:
-    talk = MeetingSeeder(stage, XZ, get_demo_evening(stage, TALK))
+    talk = MeetingSeeder(stage, XZ, get_demo_evening(stage, TALK_DAY))
     members = sample_adult_residents(stage, XZ, 14, "members talk")
     yield (now := talk.begins - timedelta(days=3, hours=1))
     talk.create_meeting("party_talk", "党员恳谈会：听见了什么，带来说", now, OFFICE)
@@ -123,16 +123,16 @@ def _seed_council_decision(stage: DemoContext, council: MeetingSeeder) -> Iterat
         council.record_item_outcome(1, "定了：建一处服务中心，列入明年的计划。材料哪天报、谁来报，写在决议里。", now)
         council.close_meeting(now + timedelta(minutes=2))
     stage.done += 2 * len(leaders) + 5
-    yield (now := start_of_day(get_demo_date(stage.today, POSTED)) + timedelta(hours=10))
+    yield (now := start_of_day(get_demo_date(stage.today, POSTING_DAY)) + timedelta(hours=10))
     resolved = deliberation.create_resolution(number=number, motion=motion, by=by, now=now)
     resolution = resolved.thread.number
-    due = get_demo_date(stage.today, IN_FORCE + DAYS)
+    due = get_demo_date(stage.today, IN_FORCE_DAY + DAYS)
     deliberation.add_duty(number=resolution, owner=stage.cast.groups[OFFICE], what=DUTY_TEXT, due=due, by=by, now=now)
     deliberation.post_resolution(number=resolution, where=NOTICE_LOCATION, by=by, now=now)
     council.post_drafted_minutes(now)
-    yield (now := start_of_day(get_demo_date(stage.today, IN_FORCE)) + timedelta(hours=10))
+    yield (now := start_of_day(get_demo_date(stage.today, IN_FORCE_DAY)) + timedelta(hours=10))
     deliberation.put_resolution_in_force(number=resolution, by=by, now=now)
-    yield (now := start_of_day(get_demo_date(stage.today, APPROVED)) + timedelta(hours=15))
+    yield (now := start_of_day(get_demo_date(stage.today, APPROVAL_DAY)) + timedelta(hours=15))
     duty = resolved.duties.get().uuid
     text = "立项批了，批文和图纸贴在社区门口；招标的日子定了另贴。"
     deliberation.record_duty_done(number=resolution, duty=duty, text=text, by=by, now=now)

@@ -8,7 +8,7 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.press.actions import issue_publishing, issues
-from mulin.apps.press.actions.issues import MOTTO, NAME, IssueSettings
+from mulin.apps.press.actions.issues import DEFAULT_MOTTO, DEFAULT_NAME, IssueSettings
 from mulin.apps.press.models import Issue
 from mulin.core import jobs
 from mulin.core.gate import SYSTEM
@@ -44,7 +44,7 @@ def print_year_of_issues(site: str) -> str:
     """Print all four quarterly issues and return a message saying where to read them."""
     if not print_quarterly_issues(site, QUARTERS):
         return "还没有可以登的事。 There is nothing to tell yet."
-    return f"印好了四期{NAME}： {site}/newspaper/  Four issues are printed."
+    return f"印好了四期{DEFAULT_NAME}： {site}/newspaper/  Four issues are printed."
 
 
 def enqueue_latest_issue(port: int) -> None:
@@ -64,7 +64,7 @@ def register_newspaper_job() -> None:
 
 def _print_backdated_issue(place: Place, site: str, until: datetime) -> None:
     """Lay out and print one newspaper issue as it would have been made at `until`."""
-    shape = IssueSettings(name=NAME, day=to_local_date(until), motto=MOTTO, leaflet=True)
+    shape = IssueSettings(name=DEFAULT_NAME, day=to_local_date(until), motto=DEFAULT_MOTTO, leaflet=True)
     issue = issues.create_issue(place=place, shape=shape, by=SYSTEM, now=until, since=until - QUARTER)
     Issue.objects.filter(pk=issue.pk).update(site=site)
     issues.lay_out_issue(uuid=issue.uuid, version=issue.version, now=until)

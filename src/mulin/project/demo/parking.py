@@ -35,7 +35,15 @@ from mulin.project.demo.staff import CALLBACK
 from mulin.project.demo.stories import BadStory, Story
 
 STORY, XZ = "estate-parking", "XZ"
-TALK, HEARING, FIRST, SECOND, POSTED, IN_FORCE, APPRAISAL = 109, 122, 130, 137, 138, 154, 177  # days of the year
+TALK_DAY, HEARING_DAY, FIRST_COUNCIL_DAY, SECOND_COUNCIL_DAY, POSTING_DAY, IN_FORCE_DAY, APPRAISAL_DAY = (
+    109,
+    122,
+    130,
+    137,
+    138,
+    154,
+    177,
+)  # days of the year
 MEMBERS, FIRST_CAME, LEFT = 21, 15, 2  # two thirds of twenty-one are fourteen
 CALLS_PER_BATCH = 10  # that are typed in together
 
@@ -114,19 +122,19 @@ def _get_demo_datetime(stage: DemoContext, day: int, minutes: int) -> datetime:
 
 def seed_parking_story(stage: DemoContext, story: Story) -> Iterator[datetime]:
     """Seed the meetings, duties and assessments that follow the forty parking complaints."""
-    yield get_demo_evening(stage, TALK) - timedelta(days=3, hours=2)
+    yield get_demo_evening(stage, TALK_DAY) - timedelta(days=3, hours=2)
     matter = get_story_number(STORY)
     yield from _seed_parking_talk(stage, matter)
-    hearing = MeetingSeeder(stage, XZ, get_demo_evening(stage, HEARING))
+    hearing = MeetingSeeder(stage, XZ, get_demo_evening(stage, HEARING_DAY))
     yield from _seed_parking_hearing(stage, hearing, matter)
-    council = MeetingSeeder(stage, XZ, get_demo_evening(stage, FIRST))
+    council = MeetingSeeder(stage, XZ, get_demo_evening(stage, FIRST_COUNCIL_DAY))
     yield from _seed_parking_council(stage, council, matter)
     yield from _seed_duty_deliveries(stage, matter)
     yield from _seed_appraisal_meeting(stage, story, matter)
 
 
 def _seed_parking_talk(stage: DemoContext, matter: str) -> Iterator[datetime]:
-    talk = MeetingSeeder(stage, XZ, get_demo_evening(stage, TALK))
+    talk = MeetingSeeder(stage, XZ, get_demo_evening(stage, TALK_DAY))
     now = talk.begins - timedelta(days=3, hours=2)
     talk.create_meeting("talk", "停车，先把话说完", now)
     with talk.batch_writes(now):
@@ -184,7 +192,7 @@ def _seed_parking_hearing(stage: DemoContext, hearing: MeetingSeeder, matter: st
     with hearing.batch_writes(now):
         hearing.record_item_outcome(1, "六条意见记下，三天内逐条答复，再交议事会表决。", now)
         hearing.close_meeting(now)
-    yield (now := _get_demo_datetime(stage, HEARING + 2, 600))
+    yield (now := _get_demo_datetime(stage, HEARING_DAY + 2, 600))
     with hearing.batch_writes(now):
         for opinion, answer, reason in given:
             deliberation.answer_opinion(
@@ -221,8 +229,8 @@ def _seed_parking_council(stage: DemoContext, council: MeetingSeeder, matter: st
     yield (now := lost + timedelta(minutes=2))
     _expect_quorum_refusal(council, motion, now)
     meetings.adjourn_without_quorum(number=council.number, by=council.by, now=now)
-    yield (now := _get_demo_datetime(stage, FIRST + 1, 560))
-    council.begins = get_demo_evening(stage, SECOND)
+    yield (now := _get_demo_datetime(stage, FIRST_COUNCIL_DAY + 1, 560))
+    council.begins = get_demo_evening(stage, SECOND_COUNCIL_DAY)
     council.announce_meeting(
         "香樟家园议事厅", "上一回走了两位，人数不够，没有表决。这一回请说好能坐到最后。", now, "单元门上重新贴的通知"
     )
@@ -276,17 +284,17 @@ def _seed_parking_resolution(
 ) -> Iterator[datetime]:
     """Record the resolution and its duties, post it for fifteen days, and put it in force."""
     by, groups = council.by, stage.cast.groups
-    yield (now := _get_demo_datetime(stage, POSTED, 590))
+    yield (now := _get_demo_datetime(stage, POSTING_DAY, 590))
     row = deliberation.create_resolution(number=council.number, motion=motion, by=by, now=now)
     number = row.thread.number
     for owed in DUTIES:
-        due = get_demo_date(stage.today, IN_FORCE + owed.days)
+        due = get_demo_date(stage.today, IN_FORCE_DAY + owed.days)
         deliberation.add_duty(
             number=number, owner=groups[owed.unit], what=owed.what, due=due, matter=matter, by=by, now=now
         )
     deliberation.post_resolution(number=number, where=NOTICE_LOCATION, by=by, now=now)
     council.post_drafted_minutes(now)
-    yield (now := _get_demo_datetime(stage, IN_FORCE, 570))
+    yield (now := _get_demo_datetime(stage, IN_FORCE_DAY, 570))
     deliberation.put_resolution_in_force(number=number, by=by, now=now)
     stage.done += 3 + len(DUTIES)
 
@@ -294,7 +302,7 @@ def _seed_parking_resolution(
 def _seed_duty_deliveries(stage: DemoContext, matter: str) -> Iterator[datetime]:
     """Deliver the resolution's three duties, two on time and one late."""
     for owed in DUTIES:
-        yield (now := _get_demo_datetime(stage, IN_FORCE + owed.took, 900))
+        yield (now := _get_demo_datetime(stage, IN_FORCE_DAY + owed.took, 900))
         _deliver_duty(stage, matter, owed, now)
 
 
@@ -313,7 +321,7 @@ def _deliver_duty(stage: DemoContext, matter: str, owed: DutySpec, now: datetime
 def _seed_appraisal_meeting(stage: DemoContext, story: Story, matter: str) -> Iterator[datetime]:
     """Seed the appraisal at which residents rate one duty unsolved, which reopens the matter a level higher."""
     people = [stage.get_speaker(said) for said in (story.first, *story.also)]
-    meeting = MeetingSeeder(stage, XZ, get_demo_evening(stage, APPRAISAL))
+    meeting = MeetingSeeder(stage, XZ, get_demo_evening(stage, APPRAISAL_DAY))
     yield (now := meeting.begins - timedelta(days=3, hours=1))
     meeting.create_meeting("appraisal", "停车办法，说的人来评", now)
     with meeting.batch_writes(now):
@@ -362,14 +370,14 @@ def _record_duty_appraisal(meeting: MeetingSeeder, seat: UUID, duty: Duty, solve
 
 def _seed_final_fix(stage: DemoContext, matter: str, voices: int) -> Iterator[datetime]:
     """Seed the office's new gate in the wall, and call-backs in which most residents rate it solved."""
-    yield (now := _get_demo_datetime(stage, APPRAISAL + 11, 620))
-    due = get_demo_date(stage.today, APPRAISAL + 11 + DUTY_AFTER_REOPENING.days)
+    yield (now := _get_demo_datetime(stage, APPRAISAL_DAY + 11, 620))
+    due = get_demo_date(stage.today, APPRAISAL_DAY + 11 + DUTY_AFTER_REOPENING.days)
     unit_actions.make_commitment(
         number=matter, what=DUTY_AFTER_REOPENING.what, due=due, by=stage.cast.get_office_member(0), now=now
     )
-    yield (now := _get_demo_datetime(stage, APPRAISAL + 11 + DUTY_AFTER_REOPENING.took, 950))
+    yield (now := _get_demo_datetime(stage, APPRAISAL_DAY + 11 + DUTY_AFTER_REOPENING.took, 950))
     _deliver_duty(stage, matter, DUTY_AFTER_REOPENING, now)
-    now = _get_demo_datetime(stage, APPRAISAL + 12 + DUTY_AFTER_REOPENING.took, 540)
+    now = _get_demo_datetime(stage, APPRAISAL_DAY + 12 + DUTY_AFTER_REOPENING.took, 540)
     by = stage.cast.viewers[CALLBACK]
     for first in range(0, voices, CALLS_PER_BATCH):
         yield (now := now + CALLS_PER_BATCH * timedelta(minutes=11))

@@ -27,8 +27,8 @@ ROUND_INTERVAL_DAYS, DAYS = 28, 3  # so no two visits of a pair are more than th
 LAST_ROUND = YEAR - DAYS - 2  # its slips were typed in yesterday
 FIRST_ROUND = LAST_ROUND - 12 * ROUND_INTERVAL_DAYS
 OVERDUE_PAIRS = 2  # pairs that are left out of the last round, and overdue today
-TRIES = 50  # to find hours at which every helper is free
-FOUND, MISSED = 0.15, 0.1  # of the rounds: a visit finds something; somebody is not at home
+MAX_PLANNING_ATTEMPTS = 50  # to find hours at which every helper is free
+FINDING_PROBABILITY, ABSENCE_PROBABILITY = 0.15, 0.1  # of the rounds: a visit finds something; somebody is not at home
 
 Act = Callable[[datetime], object]
 
@@ -92,7 +92,7 @@ class VisitScheduler:
             both = set(split_codes(slots) or SLOTS) & set(split_codes(pair.helper.slots) or SLOTS)
             choices.append((pair, [at for code, at in times if code in both], split_codes(needs)))
         self.stage.done += 1
-        for _try in range(TRIES):
+        for _try in range(MAX_PLANNING_ATTEMPTS):
             agreed = [
                 AgreedVisit(pair, self.chance.choice(at), self.chance.choice(needs)) for pair, at, needs in choices
             ]
@@ -103,7 +103,7 @@ class VisitScheduler:
     def _enter_visit_receipts(self, made: Sequence[Visit], now: datetime, *, last: bool) -> None:
         """Enter a round's signed visit receipts, and schedule another visit where nobody was at home."""
         chance, outcomes = self.chance, dict[int, str]()
-        for outcome, often in (("thing", FOUND), (NOT_MET, MISSED)):
+        for outcome, often in (("thing", FINDING_PROBABILITY), (NOT_MET, ABSENCE_PROBABILITY)):
             others = [visit for visit in made if visit.pk not in outcomes]
             if others and (last or chance.random() < often):
                 outcomes[chance.choice(others).pk] = outcome

@@ -21,7 +21,7 @@ from mulin.project.district.addresses import parse_api_token, parse_street_url
 from mulin.project.district.client import NoAnswerError
 from mulin.project.district.entry_text import district_transaction, lock_district
 from mulin.project.district.models import Alarm, Delivery, MethodCard, OfferState, Problem, Street
-from mulin.project.district.policies import RUN, SEE, require_sitewide_permission
+from mulin.project.district.policies import ADMIN_PERMISSION, VIEW_PERMISSION, require_sitewide_permission
 
 MAX_REASON_LENGTH = 500
 
@@ -78,7 +78,7 @@ def add_street(*, address: str, token: str, by: Viewer, now: datetime) -> Street
     A sub-district already connected at this URL gets the new token. A removed one is restored, and is
     compared with the codes witnessed before.
     """
-    require_sitewide_permission(by, RUN)
+    require_sitewide_permission(by, ADMIN_PERMISSION)
     address, token = parse_street_url(address), parse_api_token(token)
     status = _fetch_street_identity(address, token)
     with district_transaction(by, now) as acts:
@@ -103,7 +103,7 @@ def add_street(*, address: str, token: str, by: Viewer, now: datetime) -> Street
 
 def change_street_address(*, street: Street, address: str, token: str = "", by: Viewer, now: datetime) -> None:
     """Change a sub-district's URL if the same installation answers there; without `token` the old one is used."""
-    require_sitewide_permission(by, RUN)
+    require_sitewide_permission(by, ADMIN_PERMISSION)
     address, token = parse_street_url(address), parse_api_token(token) if token else polling.decrypt_token(street)
     require(street.removed_at is None, _("这个街道已经移除了。"))
     require(token, Problem.KEY_LOST.label)
@@ -124,7 +124,7 @@ def change_street_address(*, street: Street, address: str, token: str = "", by: 
 
 def replace_street_token(*, street: Street, token: str, by: Viewer, now: datetime) -> None:
     """Store a new API token if the sub-district accepts it; a different register answering raises an alarm."""
-    require_sitewide_permission(by, RUN)
+    require_sitewide_permission(by, ADMIN_PERMISSION)
     token = parse_api_token(token)
     require(street.removed_at is None, _("这个街道已经移除了。"))
     status = _fetch_street_identity(street.address, token)
@@ -141,7 +141,7 @@ def replace_street_token(*, street: Street, token: str, by: Viewer, now: datetim
 
 def remove_street(*, street: Street, by: Viewer, now: datetime) -> None:
     """Stop polling a sub-district and delete its token; its witnessed codes and alarms are kept."""
-    require_sitewide_permission(by, RUN)
+    require_sitewide_permission(by, ADMIN_PERMISSION)
     with district_transaction(by, now) as acts:
         street = Street.objects.get(pk=street.pk)
         if street.removed_at is None:
@@ -153,7 +153,7 @@ def remove_street(*, street: Street, by: Viewer, now: datetime) -> None:
 
 def reorder_street(*, street: Street, position: int, by: Viewer) -> None:
     """Move a sub-district to a position in the fixed display order, counted from 1."""
-    require_sitewide_permission(by, RUN)
+    require_sitewide_permission(by, ADMIN_PERMISSION)
     with transaction.atomic():
         lock_district()
         street = _reload_active_street(street)
@@ -166,7 +166,7 @@ def reorder_street(*, street: Street, position: int, by: Viewer) -> None:
 
 def queue_street_poll(*, streets: Sequence[Street] = (), by: Viewer, now: datetime) -> Job:
     """Queue an immediate poll of the given sub-districts, or of all."""
-    require_sitewide_permission(by, SEE, RUN)
+    require_sitewide_permission(by, VIEW_PERMISSION, ADMIN_PERMISSION)
     require_district_mode()
     return jobs.enqueue_job(
         polling.JOB, by=by, now=now, facts={"streets": [one.pk for one in streets]} if streets else {}
@@ -175,7 +175,7 @@ def queue_street_poll(*, streets: Sequence[Street] = (), by: Viewer, now: dateti
 
 def acknowledge_alarm(*, alarm: Alarm, reason: str, by: Viewer, now: datetime) -> None:
     """Acknowledge an alarm with a reason; the alarm is kept, and the register records the reason's hash."""
-    require_sitewide_permission(by, SEE, RUN)
+    require_sitewide_permission(by, VIEW_PERMISSION, ADMIN_PERMISSION)
     reason = require_max_length(reason.strip(), MAX_REASON_LENGTH)
     require(reason, _("请写明查到的原因。"))
     with district_transaction(by, now) as acts:
@@ -192,7 +192,7 @@ def acknowledge_alarm(*, alarm: Alarm, reason: str, by: Viewer, now: datetime) -
 
 def forward_method_card(*, card: MethodCard, streets: Sequence[Street], by: Viewer, now: datetime) -> None:
     """Queue a method card for delivery to other sub-districts, skipping those already sent this revision."""
-    require_sitewide_permission(by, SEE)
+    require_sitewide_permission(by, VIEW_PERMISSION)
     require(streets, _("请选择至少一个街道。"))
     require(all(one.pk != card.street_id for one in streets), _("这条工作法就是这个街道的。"))
     with transaction.atomic():

@@ -5,12 +5,12 @@ from django.utils.translation import pgettext_lazy
 
 from mulin.core.gate import Viewer
 from mulin.core.web.menu import MenuEntry, MenuGroup, register
-from mulin.project.district.policies import RUN, SEE, has_sitewide_permission
+from mulin.project.district.policies import ADMIN_PERMISSION, VIEW_PERMISSION, has_sitewide_permission
 
 
 def may_see_district(viewer: Viewer) -> bool:
     """Return whether this is a district installation and the viewer has a district-wide role."""
-    return settings.MULIN_DISTRICT and has_sitewide_permission(viewer, SEE, RUN)
+    return settings.MULIN_DISTRICT and has_sitewide_permission(viewer, VIEW_PERMISSION, ADMIN_PERMISSION)
 
 
 register(

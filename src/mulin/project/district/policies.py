@@ -12,7 +12,7 @@ from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.project.district.models import Alarm, MethodCard, Offer, Street
 
-SEE, RUN, PUBLISH = "office.see", "system.run", "press.publish"
+VIEW_PERMISSION, ADMIN_PERMISSION, PUBLISH_PERMISSION = "office.see", "system.run", "press.publish"
 
 
 def has_sitewide_permission(viewer: Viewer, *verbs: str) -> bool:
@@ -28,7 +28,7 @@ def require_sitewide_permission(viewer: Viewer, *verbs: str) -> None:
 
 def require_district_access(viewer: Viewer) -> None:
     """Raise Http404 unless the viewer has site-wide access and this is, or once was, a district installation."""
-    require_sitewide_permission(viewer, SEE, RUN)
+    require_sitewide_permission(viewer, VIEW_PERMISSION, ADMIN_PERMISSION)
     if not (settings.MULIN_DISTRICT or Street.objects.exists()):
         raise Http404
 
@@ -38,18 +38,18 @@ class DistrictPolicy:
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
         """Return all rows to a viewer with site-wide access, and none to anybody else."""
-        return rows if has_sitewide_permission(viewer, SEE, RUN) else rows.none()
+        return rows if has_sitewide_permission(viewer, VIEW_PERMISSION, ADMIN_PERMISSION) else rows.none()
 
     def may(self, viewer: Viewer, verb: str, row: Model) -> bool:  # noqa: ARG002
         """Allow reading with either site-wide permission; any other action needs exactly that permission."""
         return (
-            has_sitewide_permission(viewer, SEE, RUN)
+            has_sitewide_permission(viewer, VIEW_PERMISSION, ADMIN_PERMISSION)
             if verb == "read"
-            else verb in {SEE, RUN} and has_sitewide_permission(viewer, verb)
+            else verb in {VIEW_PERMISSION, ADMIN_PERMISSION} and has_sitewide_permission(viewer, verb)
         )
 
 
 def register_policies() -> None:
     for model in (Street, Alarm, MethodCard):
         gate.register(model, DistrictPolicy())
-    gate.register(Offer, gate.PermissionPolicy(PUBLISH))
+    gate.register(Offer, gate.PermissionPolicy(PUBLISH_PERMISSION))

@@ -14,7 +14,7 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
 from mulin.project.district.models import Alarm, Offer, OfferState
-from mulin.project.district.policies import PUBLISH
+from mulin.project.district.policies import PUBLISH_PERMISSION
 
 TIME_TO_DECIDE = timedelta(days=30)
 
@@ -49,7 +49,7 @@ def register_tasks() -> None:
         tasks.TaskType(
             name="district.offer",
             title=_("查看区里推荐的工作法"),
-            verb=PUBLISH,
+            verb=PUBLISH_PERMISSION,
             rows=_list_waiting_offers,
             day="received_at",
             due=_compute_offer_deadline,

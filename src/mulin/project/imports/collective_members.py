@@ -30,7 +30,7 @@ from mulin.project.spreadsheet import Sheet, SheetRow
 from mulin.project.spreadsheet.fields import STAKES, Mapped
 
 SPREADSHEET_PRECISION = 15  # of a number in a spreadsheet
-PAID = "paid"  # under which a row says that it is its household's payee
+PAYEE_KEY = "paid"  # under which a row says that it is its household's payee
 _COLLECTIVE = re.compile(r"[村组社]?集体股?|.*[（\(]集体股[）\)]")
 
 
@@ -126,7 +126,7 @@ def _choose_payee(draft: ImportDraft, lines: Sequence[SheetRow]) -> None:
     payee = min(candidates or living, key=lambda line: not _is_household_head(draft, line), default=None)
     for line in lines:
         draft.set_text(line.number, "account", next(iter(accounts), "") if line is payee else "")
-        draft.set_text(line.number, PAID, "1" if line is payee else "")
+        draft.set_text(line.number, PAYEE_KEY, "1" if line is payee else "")
 
 
 def choose_household_payees(draft: ImportDraft) -> None:
@@ -166,7 +166,7 @@ class StakesImport(CollectiveImport):
 
     def _find_resident(self, row: ImportRow, books: Books) -> Person | None:
         """Return the resident with the row's name, if any; an address that is not a local door is ignored."""
-        if members.OUTSIDE.search(row.text("name")) or _COLLECTIVE.fullmatch(row.text("name")):
+        if members.NON_RESIDENT_SUFFIX.search(row.text("name")) or _COLLECTIVE.fullmatch(row.text("name")):
             return None
         home = self.atlas.by_path[get_community_path(books.place_path)]
         with suppress(Wrong, Refusal):
@@ -192,7 +192,9 @@ class StakesImport(CollectiveImport):
         name = (
             person.name
             if person
-            else row.parse_field("name", "", clean_place_name, members.OUTSIDE.sub("", row.text("name")), 120)
+            else row.parse_field(
+                "name", "", clean_place_name, members.NON_RESIDENT_SUFFIX.sub("", row.text("name")), 120
+            )
         )
         kind = Stake.Kind.COLLECTIVE if _COLLECTIVE.fullmatch(name) else row.text(ENDED)
         if not person and kind != Stake.Kind.COLLECTIVE:
@@ -202,7 +204,7 @@ class StakesImport(CollectiveImport):
             name=name,
             kind=kind,
             household=parse_optional_cell(row, "household", "", clean_cell_text, 40),
-            payee=bool(row.text(PAID)),
+            payee=bool(row.text(PAYEE_KEY)),
             birth_year=None if person else parse_optional_cell(row, "birth_year", None, _parse_birth_year),
             shares=row.parse_field(
                 "shares",

@@ -23,7 +23,7 @@ from django.utils.translation import gettext as _
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
 from mulin.core.refusals import Refusal
 from mulin.project.imports.questions import ImportQuestion
-from mulin.project.spreadsheet import BROKEN, Sheet
+from mulin.project.spreadsheet import REPLACEMENT_CHARACTER, Sheet
 from mulin.project.spreadsheet.fields import Mapped
 from mulin.project.spreadsheet.import_field import ImportField
 
@@ -195,7 +195,7 @@ def validate_import_rows(
                 row.faults[one.code] = _(
                     "这一格在 Excel 里是数字，前面的 0 会丢。请把这一列设成“文本”格式，重新填好再来。"
                 )
-            elif BROKEN in row.text(one.code):
+            elif REPLACEMENT_CHARACTER in row.text(one.code):
                 row.faults[one.code] = _("有的字坏了，看不出是什么，请照原件补上。")
             elif one.required and not row.texts[one.code] and not row.text(one.unless):
                 row.faults[one.code] = _("不能空着。")

@@ -15,7 +15,7 @@ from django.utils.translation import gettext as _
 from mulin.core.people import phone as phones
 from mulin.core.people.match_candidates import CandidateIndex
 from mulin.core.people.match_rows import ImportedListIndex, PersonInRow, RegisteredPerson
-from mulin.core.people.matching import MatchDoubt, MatchResult, is_institution, match_row_to_person
+from mulin.core.people.matching import MatchDoubt, MatchResult, is_institution_phone, match_row_to_person
 from mulin.core.people.models import Person
 from mulin.core.people.sensitive_reads import split_into_batches
 from mulin.core.places.queries import get_community_path
@@ -66,7 +66,7 @@ class ResidentIndex:
                 users[one.phone].append(key)
             if name != key:
                 self._names[pk] = name
-        self._shared_phones = {phone for phone, names in users.items() if is_institution(names)}
+        self._shared_phones = {phone for phone, names in users.items() if is_institution_phone(names)}
         self._add_merged_records()
 
     def _add_merged_records(self) -> None:

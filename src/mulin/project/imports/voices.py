@@ -98,7 +98,7 @@ def _parse_dated_time(text: str, *, twenty_four: bool) -> datetime:
 def _clean_report_text(text: str) -> str:
     if not text:
         raise Refusal(_("没有说的话，请照原件补上。"))
-    return intake.clean_words(text)
+    return intake.clean_voice_text(text)
 
 
 def ask_about_confidential_callers(draft: ImportDraft) -> None:

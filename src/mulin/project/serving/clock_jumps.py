@@ -11,7 +11,7 @@ from datetime import datetime, timedelta
 
 from mulin.core.records.models import Entry
 
-JUMP = timedelta(days=1)
+JUMP_THRESHOLD = timedelta(days=1)
 TRUST_AGAIN_AFTER = timedelta(days=1)  # then the clock is believed: the machine may really have been suspended
 
 
@@ -29,7 +29,7 @@ class ClockJumpDetector:
             self.last = max(now, written or now), uptime
         passed = timedelta(seconds=uptime - self.last[1])
         expected = self.last[0] + passed
-        self.jumped = now - expected > JUMP and passed < TRUST_AGAIN_AFTER
+        self.jumped = now - expected > JUMP_THRESHOLD and passed < TRUST_AGAIN_AFTER
         if not self.jumped:
             self.last = max(now, expected), uptime
         return not self.jumped

@@ -105,7 +105,7 @@ def run_work_command(args: argparse.Namespace) -> int:
     from mulin.project.serving import worker  # noqa: PLC0415
     from mulin.project.serving.peer_checks import WorkerPresence  # noqa: PLC0415
 
-    shared_cache.listen_for_drops()
+    shared_cache.listen_for_cache_invalidations()
     presence = WorkerPresence()
     if conflict := presence.join_servers():
         sys.stderr.write(f"{conflict}\n")

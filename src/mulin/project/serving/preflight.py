@@ -20,11 +20,11 @@ EMPTY = """这里还没有建库。请运行：mulin migrate
 There is no database here yet. Run: mulin migrate"""
 NO_HOSTS = """没有写明网址，谁也打不开。请设 MULIN_HOSTS，比如 mulin.example.cn，几个用逗号隔开。
 MULIN_HOSTS is empty: nobody could open a page. Name the hosts people use, comma-separated."""
-BEHIND = """数据库还没跟上这个版本（差 {n} 步）。请先备份，再运行：mulin migrate
+MIGRATIONS_PENDING = """数据库还没跟上这个版本（差 {n} 步）。请先备份，再运行：mulin migrate
 The database is behind this version ({n} migrations). Back it up, then run: mulin migrate"""
 RESTORING = """有一次恢复没有做完，这里的东西是半套的，不能用。请再运行一次：mulin restore
 A restore was cut off: what lies here is half an installation. Run `mulin restore` once more."""
-NEWER = """数据库已经被更新的版本升级过（{step}），这个旧版本不能用它。请装回新版本，或者恢复升级以前的备份。
+DATABASE_NEWER = """数据库已经被更新的版本升级过（{step}），这个旧版本不能用它。请装回新版本，或者恢复升级以前的备份。
 A newer version has migrated this database ({step}). Install it again, or restore a backup from before the upgrade."""
 
 
@@ -34,7 +34,7 @@ def check_unknown_migrations() -> str:
     known = {*loader.disk_migrations, *(old for one in loader.disk_migrations.values() for old in one.replaces)}
     ours = {config.label for config in apps.get_app_configs()}  # an outside app may have been taken out again
     unknown = sorted(step for step in loader.applied_migrations if step[0] in ours and step not in known)
-    return NEWER.format(step=".".join(unknown[0])) if unknown else ""
+    return DATABASE_NEWER.format(step=".".join(unknown[0])) if unknown else ""
 
 
 def count_pending_migrations() -> int:
@@ -55,7 +55,7 @@ def diagnose_database() -> str:
         steps = count_pending_migrations()
     except DatabaseError as error:
         return command_errors.explain_database_error(error)
-    return BEHIND.format(n=steps) if steps else ""
+    return MIGRATIONS_PENDING.format(n=steps) if steps else ""
 
 
 def diagnose_database_error(fault: Error) -> str:

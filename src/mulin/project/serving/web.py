@@ -53,6 +53,6 @@ class GunicornServer(BaseApplication):  # type: ignore[misc]
         # their pages: so all web processes share one copy.
         import_module(settings.ROOT_URLCONF)
         preload_slow_libraries()
-        shared_cache.listen_for_drops()
+        shared_cache.listen_for_cache_invalidations()
         gc.freeze()
         return application

@@ -1,6 +1,6 @@
 """The reader of all uploaded spreadsheets, for the browser and the command line alike."""
 
-from mulin.project.spreadsheet.encoding import BROKEN
+from mulin.project.spreadsheet.encoding import REPLACEMENT_CHARACTER
 from mulin.project.spreadsheet.reading import (
     ALL_BYTES,
     ALL_ROWS,
@@ -16,9 +16,9 @@ from mulin.project.spreadsheet.table import BadTable, Sheet, SheetCell, SheetRow
 __all__ = [
     "ALL_BYTES",
     "ALL_ROWS",
-    "BROKEN",
     "LONGEST_CELL",
     "MOST_BYTES",
+    "REPLACEMENT_CHARACTER",
     "BadTable",
     "Sheet",
     "SheetCell",

@@ -8,7 +8,9 @@ from django.utils.translation import gettext as _
 
 from mulin.project.spreadsheet.table import BadTable
 
-BROKEN = "\ufffd"  # stands for what no encoding knows: half a character, cut off by the program that wrote the file
+REPLACEMENT_CHARACTER = (
+    "\ufffd"  # stands for what no encoding knows: half a character, cut off by the program that wrote the file
+)
 MIN_CHARACTERS_PER_ERROR = 200  # characters for each broken one: with more of them it is another encoding, or no text
 ENCODINGS = ("utf-8", "gb18030")
 _UTF16_BOMS = {codecs.BOM_UTF16_LE: "utf-16-le", codecs.BOM_UTF16_BE: "utf-16-be"}
@@ -19,7 +21,7 @@ def decode_unknown_encoding(data: bytes) -> str:
     """Decode bytes as UTF-8 or UTF-16, with or without a byte order mark, or else as GB 18030.
 
     A few NULs, as some programs strew them in, are dropped; a text full of them is none, which its reader says. A few
-    broken characters become `BROKEN`, for the reader to send their rows back.
+    broken characters become `REPLACEMENT_CHARACTER`, for the reader to send their rows back.
 
     Raises
     ------
@@ -28,15 +30,17 @@ def decode_unknown_encoding(data: bytes) -> str:
     """
     if wide := _UTF16_BOMS.get(data[:2]) or _detect_utf16_without_bom(data):
         text = data.decode(wide, "replace")
-        if text.count(BROKEN) * MIN_CHARACTERS_PER_ERROR <= len(text):
+        if text.count(REPLACEMENT_CHARACTER) * MIN_CHARACTERS_PER_ERROR <= len(text):
             return _strip_bom_and_nuls(text)
     for encoding in ENCODINGS:
         try:
             return _strip_bom_and_nuls(data.decode(encoding))
         except UnicodeDecodeError:
             continue
-    text = min((data.decode(encoding, "replace") for encoding in ENCODINGS), key=lambda one: one.count(BROKEN))
-    if text.count(BROKEN) * MIN_CHARACTERS_PER_ERROR > max(len(text), MIN_CHARACTERS_PER_ERROR):
+    text = min(
+        (data.decode(encoding, "replace") for encoding in ENCODINGS), key=lambda one: one.count(REPLACEMENT_CHARACTER)
+    )
+    if text.count(REPLACEMENT_CHARACTER) * MIN_CHARACTERS_PER_ERROR > max(len(text), MIN_CHARACTERS_PER_ERROR):
         raise BadTable(_("这个文件的文字编码看不懂。请在 Excel 里另存为“CSV UTF-8”再来。"))
     return _strip_bom_and_nuls(text)
 

@@ -31,9 +31,9 @@ from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Thread
 from mulin.core.refusals import require
 
-OPEN_FOR = timedelta(hours=24)  # and by then somebody else has looked at it
+ACCESS_DURATION = timedelta(hours=24)  # and by then somebody else has looked at it
 TRUST, EMERGENCY = "care.trust", "care.confirm"
-TRUSTED = [role.code for role in ROLES.values() if TRUST in role.verbs]
+REVIEWER_ROLES = [role.code for role in ROLES.values() if TRUST in role.verbs]
 
 
 def open_emergency_access(*, person: Person, reason: str, by: Viewer, now: datetime) -> Emergency:
@@ -47,11 +47,11 @@ def open_emergency_access(*, person: Person, reason: str, by: Viewer, now: datet
     require(reason in Emergency.Reason.values, _("请选是什么急事。"))
     with care_transaction(person.place_path, by=by, now=now) as acts:
         row = Emergency.objects.create(
-            person=person, reason=reason, opened_by=by.ref, opened_at=now, until=now + OPEN_FOR
+            person=person, reason=reason, opened_by=by.ref, opened_at=now, until=now + ACCESS_DURATION
         )
         acts.add_entry("glass_broken", why=reason)
         number, home = acts.thread.number, get_community_path(person.place_path)
-        why = {"who": by.name, "why": row.get_reason_display(), "hours": OPEN_FOR // timedelta(hours=1)}
+        why = {"who": by.name, "why": row.get_reason_display(), "hours": ACCESS_DURATION // timedelta(hours=1)}
         notifications.queue_notifications(
             app=KIND,
             about=number,
@@ -82,7 +82,7 @@ def find_emergency_reviewers(numbers: Iterable[str]) -> dict[str, Contact]:
     for thread in Thread.objects.filter(kind=KIND, number__in=list(numbers)):
         home = find_community_of_path(thread.place_path)
         grants = RoleGrant.objects.current(to_local_date(timezone.now())).filter(
-            role__in=TRUSTED, place__path__in=list_path_prefixes(thread.place_path)
+            role__in=REVIEWER_ROLES, place__path__in=list_path_prefixes(thread.place_path)
         )
         # who is nearest; a stand-in was named after whom she stands for
         row = grants.select_related("login").order_by("-place__path", "-pk").first()

@@ -19,7 +19,7 @@ from mulin.core.refusals import require
 
 Kind, Result = FollowUp.Kind, FollowUp.Result
 LONGEST_PAUSE = timedelta(days=92)
-AFTER_PAUSE = timedelta(days=3)  # who is just home again is visited soon
+VISIT_DUE_AFTER_PAUSE = timedelta(days=3)  # who is just home again is visited soon
 
 
 def _close_urgent_follow_up(row: FollowUp, result: str, by: Viewer, now: datetime) -> FollowUp:
@@ -96,6 +96,6 @@ def resume_visits(*, person: Person, by: Viewer, now: datetime) -> None:
         stands.paused_until = None
         stands.save(update_fields=["paused_until"])
         pairs = Pair.objects.filter(person=person, state=Pair.State.ACTIVE)
-        pairs.update(next_due=to_local_date(now) + min(AFTER_PAUSE, timedelta(days=stands.every)))
+        pairs.update(next_due=to_local_date(now) + min(VISIT_DUE_AFTER_PAUSE, timedelta(days=stands.every)))
         for pair in pairs:
             notices.notify_pair_resumed(pair, now)

@@ -30,7 +30,7 @@ from mulin.core.records.locking import lock_row_or_404
 from mulin.core.refusals import Refusal, require
 
 HELPER, HOME = "helper", "home"
-ANSWERED = ["helper_yes_at", "home_yes_at"]
+ANSWER_FIELDS = ["helper_yes_at", "home_yes_at"]
 
 
 def create_pairing_run(*, path: str, by: Viewer, now: datetime, leaves: Helper | None = None) -> Run:
@@ -60,7 +60,7 @@ def store_pairing_run(
     return run
 
 
-def _settle_pairing_run(run: Run, state: str, by: Viewer, now: datetime) -> Run:
+def _close_pairing_run(run: Run, state: str, by: Viewer, now: datetime) -> Run:
     """Mark a pairing run as adopted or discarded; refuse if somebody has already decided it."""
     row = Run.objects.select_for_update().get(pk=run.pk)
     require(row.state == Run.State.PROPOSED, _("这份方案已经有人处理过了。"))
@@ -78,7 +78,7 @@ def adopt_pairing_run(*, run: Run, by: Viewer, now: datetime, without: Collectio
     """Create a run's new pairs, except for the excluded households, and return them; both sides are then asked."""
     gate.require_permission(by, CARE_PERMISSION, run)
     with care_transaction(run.place_path, by=by, now=now) as acts:
-        row = _settle_pairing_run(run, Run.State.ADOPTED, by, now)
+        row = _close_pairing_run(run, Run.State.ADOPTED, by, now)
         wanted = [line for line in load_proposal(row).lines if not line.stays and line.home not in without]
         needing = Assessment.objects.filter(
             uuid__in=[line.home for line in wanted], ended_at=None, person__left_on=None
@@ -116,7 +116,7 @@ def discard_pairing_run(*, run: Run, by: Viewer, now: datetime) -> None:
     """Discard a pairing run without creating its pairs."""
     gate.require_permission(by, CARE_PERMISSION, run)
     with care_transaction(run.place_path, by=by, now=now) as acts:
-        acts.add_entry("pairs_dropped", run=str(_settle_pairing_run(run, Run.State.DROPPED, by, now).uuid))
+        acts.add_entry("pairs_dropped", run=str(_close_pairing_run(run, Run.State.DROPPED, by, now).uuid))
 
 
 def require_pair_side(by: Viewer, pair: Pair, side: str) -> None:
@@ -143,7 +143,7 @@ def answer_proposed_pair(*, pair: Pair, side: str, yes: bool, by: Viewer, now: d
         require(row.state == Pair.State.PROPOSED, _("这一对已经不在等答复了。"))
         require(not (row.last_on and row.last_on < to_local_date(now)), _("要替班的日子已经过了，不用再答复。"))
         _apply_pair_answer(row, side, by, yes=yes, now=now)
-        row.save(update_fields=ANSWERED)
+        row.save(update_fields=ANSWER_FIELDS)
         begin_agreed_pairs(now=now)
         row.refresh_from_db()
     return row

@@ -25,7 +25,7 @@ from mulin.core.records.locking import lock_row, lock_row_or_404
 from mulin.core.refusals import Refusal, require
 
 CONFIRM_PERMISSION = "care.confirm"
-SHORTEST, LONGEST, AHEAD = timedelta(minutes=10), timedelta(hours=8), timedelta(days=92)
+MIN_VISIT_LENGTH, MAX_VISIT_LENGTH, PLANNING_HORIZON = timedelta(minutes=10), timedelta(hours=8), timedelta(days=92)
 CHECK_OUT_LIMIT = timedelta(hours=12)  # after this nobody knows any more when she left
 SLIP_WAIT = timedelta(days=7)  # so long a slip is waited for; a later one is still taken
 OVERSTAYED = timedelta(hours=1)  # beyond the agreed length: somebody rings to ask whether all is well
@@ -43,8 +43,8 @@ def plan_visit(*, pair: Pair, starts_at: datetime, minutes: int, service: str, b
             not select_paused_assessments().filter(person=row.person_id).exists(),
             _("这一户的走访暂停着，社区恢复以后再约。"),
         )
-        require(now < starts_at <= now + AHEAD, _("走访要事先约好：时间要在以后，三个月以内。"))
-        require(SHORTEST <= ends_at - starts_at <= LONGEST, _("一次走访在十分钟到八小时之间。"))
+        require(now < starts_at <= now + PLANNING_HORIZON, _("走访要事先约好：时间要在以后，三个月以内。"))
+        require(MIN_VISIT_LENGTH <= ends_at - starts_at <= MAX_VISIT_LENGTH, _("一次走访在十分钟到八小时之间。"))
         require(service in NEEDS, _("请选去做什么。"))
         require(row.covers_day(to_local_date(starts_at)), _("那一天不在替班的日子里。"))
         availability.require_helpers_available([availability.BusyPeriod(row.helper.person_id, starts_at, ends_at)])
@@ -108,7 +108,7 @@ def end_visit_retroactively(*, visit: Visit, left_at: datetime, outcome: str, by
             raise Refusal(_("这次走访已经结束了。"))
         require(row.began_at < left_at, _("走的时间比到的时间还早，请检查。"))
         require(left_at <= now, _("还没有到结束的时间，帮完了再记。"))
-        require(left_at - row.began_at <= LONGEST, _("一次走访在十分钟到八小时之间。"))
+        require(left_at - row.began_at <= MAX_VISIT_LENGTH, _("一次走访在十分钟到八小时之间。"))
         require_no_overlapping_visit(row, row.pair.helper_id, row.began_at, left_at)
         _record_visit_end(row, outcome, left_at, by, now)
     return row

@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import follow_ups, notices
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
-from mulin.apps.care.actions.visits import AHEAD, CHECK_OUT_LIMIT, build_help_given
+from mulin.apps.care.actions.visits import CHECK_OUT_LIMIT, PLANNING_HORIZON, build_help_given
 from mulin.apps.care.models import Assessment, Pair, Visit
 from mulin.apps.care.queries.due import select_paused_assessments
 from mulin.apps.care.rules.codes import NEEDS, NOT_MET, OUTCOMES
@@ -73,7 +73,7 @@ def plan_weekly_visits(*, agreed: Sequence[AgreedVisit], by: Viewer, now: dateti
     """Plan a week's one-hour visits, skipping pairs that have since ended, paused or been planned."""
     for one in agreed:
         require_permission_at(by, CARE_PERMISSION, one.pair.person.place_path)
-        require(now < one.starts_at <= now + AHEAD, _("走访要事先约好：时间要在以后，三个月以内。"))
+        require(now < one.starts_at <= now + PLANNING_HORIZON, _("走访要事先约好：时间要在以后，三个月以内。"))
         require(one.service in NEEDS, _("请选去做什么。"))
         require(one.pair.covers_day(to_local_date(one.starts_at)), _("那一天不在替班的日子里。"))
     with transaction.atomic():

@@ -39,7 +39,7 @@ from mulin.core.workbench import (
 )
 
 
-class AdoptForm(forms.Form):
+class AdoptRunForm(forms.Form):
     """A form for excluding new pairs from a pairing run before it is adopted."""
 
     without = TickedKeysField(required=False)
@@ -104,7 +104,7 @@ def review_pairing_run(request: Request, uuid: UUID) -> HttpResponse:
         )
         return describe()
 
-    def adopt_run(form: AdoptForm) -> str:
+    def adopt_run(form: AdoptRunForm) -> str:
         made = pairing.adopt_pairing_run(run=row, without=form.cleaned_data["without"] or (), by=viewer, now=now)
         messages.success(
             request,
@@ -126,7 +126,7 @@ def review_pairing_run(request: Request, uuid: UUID) -> HttpResponse:
         "adopt": Action(
             _("采用方案"),
             adopt_run,
-            partial(AdoptForm, choices=new),
+            partial(AdoptRunForm, choices=new),
             offered=waits and bool(describe()["new"]),
             note=_("采用以后征求双方意见，双方都愿意才开始结对。"),
             success="",

@@ -210,7 +210,7 @@ def _submit_stop_outcome(request: Request, stops: QuerySet[Stop]) -> HttpRespons
     return redirect(f"{request.path}?{query.urlencode()}".removesuffix("?"))
 
 
-def _serve_assessment(request: Request, row: Round, stops: QuerySet[Stop]) -> HttpResponse:
+def _serve_assessment_form(request: Request, row: Round, stops: QuerySet[Stop]) -> HttpResponse:
     wanted = parsing.parse_uuid(request.GET["assess"])
     if wanted is None:
         raise Http404
@@ -247,7 +247,7 @@ def show_round(request: Request, uuid: UUID) -> HttpResponse:
     if request.method == "POST" and "stop" in request.GET:
         return _submit_stop_outcome(request, stops)
     if "assess" in request.GET:
-        return _serve_assessment(request, row, stops)
+        return _serve_assessment_form(request, row, stops)
     waiting, grids = stops.filter(~DONE), GridListing(request, CARE_PERMISSION, "person__place_path")
     grids.grids = [grid for grid in grids.grids if grid.place_path == row.place_path]
     total, left, changes = stops.count(), waiting.count(), _build_round_actions(row, waiting, viewer, now)

@@ -63,7 +63,7 @@ def find_grid_contact(path: str) -> Contact | None:
     return next(iter(list_grid_contacts([grid])), None) if grid else None
 
 
-def _pick_nearest_per_role(rows: Iterable[Any], path: str) -> list[Any]:
+def _pick_nearest_contact_per_role(rows: Iterable[Any], path: str) -> list[Any]:
     found = {row.role: row for row in sorted(rows, key=lambda row: len(row.place_path))}
     if worker := find_grid_contact(path):
         named = found.get(worker.role)
@@ -73,7 +73,7 @@ def _pick_nearest_per_role(rows: Iterable[Any], path: str) -> list[Any]:
 
 def list_nearest_contacts(path: str) -> list[Contact]:
     """Return a household's current contacts: for each role, the one for the smallest enclosing place."""
-    return _pick_nearest_per_role(_select_contacts_covering(path), path)
+    return _pick_nearest_contact_per_role(_select_contacts_covering(path), path)
 
 
 def list_contacts_with_deadlines(person: Person) -> list[tuple[Contact, datetime | None]]:

@@ -11,7 +11,11 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.care.models import Assessment, Pair, Visit
 from mulin.apps.care.rules.codes import FOLLOW_UP_OUTCOMES
 
-SOON, TRAINING, ASSESSING = timedelta(days=3), timedelta(days=30), timedelta(days=30)
+VISIT_WARNING_PERIOD, TRAINING_WARNING_PERIOD, ASSESSMENT_WARNING_PERIOD = (
+    timedelta(days=3),
+    timedelta(days=30),
+    timedelta(days=30),
+)
 
 
 def select_paused_assessments() -> QuerySet[Assessment]:
@@ -38,10 +42,12 @@ def filter_overdue_pairs(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
 def filter_pairs_at_risk(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
     """Return the pairs that will soon be late: no visit is planned, or training or an assessment is expiring."""
     planned = Visit.objects.filter(pair=OuterRef("pk"), state__in=[Visit.State.PLANNED, Visit.State.BEGUN])
-    lapsing = Assessment.objects.filter(person=OuterRef("person"), ended_at=None, expires_on__lte=today + ASSESSING)
+    lapsing = Assessment.objects.filter(
+        person=OuterRef("person"), ended_at=None, expires_on__lte=today + ASSESSMENT_WARNING_PERIOD
+    )
     rows = filter_pairs_owing_visit(rows, today).filter(next_due__gte=today).annotate(lapsing=Exists(lapsing))
-    unplanned = Q(next_due__lte=today + SOON) & ~Exists(planned)
-    return rows.filter(unplanned | Q(helper__trained_until__lte=today + TRAINING) | Q(lapsing=True))
+    unplanned = Q(next_due__lte=today + VISIT_WARNING_PERIOD) & ~Exists(planned)
+    return rows.filter(unplanned | Q(helper__trained_until__lte=today + TRAINING_WARNING_PERIOD) | Q(lapsing=True))
 
 
 def filter_pairs_with_findings(rows: QuerySet[Pair]) -> QuerySet[Pair]:
@@ -55,7 +61,7 @@ def filter_pairs_with_findings(rows: QuerySet[Pair]) -> QuerySet[Pair]:
 def list_at_risk_reasons(pair: Pair, today: date) -> list[str | Promise]:
     """Return the reasons why `filter_pairs_at_risk` selected a pair."""
     said: list[str | Promise] = []
-    if pair.helper.trained_until <= today + TRAINING:
+    if pair.helper.trained_until <= today + TRAINING_WARNING_PERIOD:
         said.append(_("帮扶人的培训快到期"))
     if getattr(pair, "lapsing", False):
         said.append(_("该重新评估了"))

@@ -20,7 +20,10 @@ from mulin.engines import pairing
 STABILITY_SECONDS = 7200  # when somebody leaves, no other pair is looked at anew unless it saves two hours of walking
 REPAIR_PRICE_SECONDS = 300  # breaking a pair to repair another must save five minutes' walk
 MAX_RECRUITING_PLACES = 3
-LIVES, AWAY = ("person__household", "person__place__path", "person__place__kind"), ("away_from", "away_until")
+ADDRESS_FIELDS, ABSENCE_FIELDS = (
+    ("person__household", "person__place__path", "person__place__kind"),
+    ("away_from", "away_until"),
+)
 
 ProgressCallback = Callable[[int, int], None]  # how many households are told, and of how many
 
@@ -66,7 +69,7 @@ def build_pairing_input(path: str, now: datetime) -> PairingInput:
     homes = list(
         Assessment.objects.filter(ended_at=None, person__place_path__startswith=path, person__left_on=None)
         .select_related("person__place")
-        .only(*LIVES, "uuid", "risk", "needs", "dialect", "only_sex", "slots", "expires_on")
+        .only(*ADDRESS_FIELDS, "uuid", "risk", "needs", "dialect", "only_sex", "slots", "expires_on")
         .order_by("pk")
     )
     agreed = set(
@@ -83,7 +86,9 @@ def build_pairing_input(path: str, now: datetime) -> PairingInput:
     helpers = list(
         Helper.objects.filter(left_at=None, person__place_path__startswith=path, person__left_on=None)
         .select_related("person__place")
-        .only(*LIVES, "uuid", "capacity", "skills", "dialects", "sex", "slots", "trained_until", *AWAY)
+        .only(
+            *ADDRESS_FIELDS, "uuid", "capacity", "skills", "dialects", "sex", "slots", "trained_until", *ABSENCE_FIELDS
+        )
         .order_by("pk")
     )
     refs = {row.person_id: str(row.uuid) for row in homes}

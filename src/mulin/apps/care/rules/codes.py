@@ -48,7 +48,7 @@ OUTCOMES: dict[str, Text] = {
     "danger": _("有危险，社区要马上来"),
     "nobody": _("没有见到人"),
 }
-EYES = "eyes"
+POOR_EYESIGHT = "eyes"
 NOT_MET, DANGER = "nobody", "danger"
 FOLLOW_UP_OUTCOMES = ("thing", "worse", DANGER)  # a worker must ask the helper for details
 

@@ -30,7 +30,7 @@ from mulin.core.refusals import Refusal, require
 NO_STAKES, NOT_OWN_STAKE = gettext_lazy("小区的业主没有份额。"), gettext_lazy("自己的份额和账号要由别人来登记。")
 NO_HOUSEHOLD = gettext_lazy("份额留在户内，要先有户号。")
 CHANGED_ALREADY = gettext_lazy("这份份额已经终止或者改过了。")
-OUTSIDE = re.compile(r"[ (（]*不在册[)）]?$")  # behind a name: she is not the resident who is called so
+NON_RESIDENT_SUFFIX = re.compile(r"[ (（]*不在册[)）]?$")  # behind a name: she is not the resident who is called so
 CARRIED_OVER_FIELDS = (
     "books",
     "place_path",

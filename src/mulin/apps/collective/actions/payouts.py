@@ -110,7 +110,7 @@ def stop_revoked_payout(held: BooksTransaction, row: Payout) -> None:
     row.retained = row.unpaid = 0
 
 
-def _mark_unpaid(row: Payout, payments: Sequence[households.HouseholdPayment]) -> None:
+def _set_unpaid_households(row: Payout, payments: Sequence[households.HouseholdPayment]) -> None:
     row.portions.filter(unpaid=True).update(unpaid=False)
     portions = [portion for one in payments for portion in one.portions]
     for portion in portions:
@@ -142,7 +142,7 @@ def record_payout_payment(
         left, owed = [one for one in waiting if one.key in without], row.payable - row.paid
         require(len(left) == len(set(without)), _("名单刚有变动，请重新勾选。"))
         require(not left or len(left) < len(waiting), _("勾的是没有发到的户，不能全部勾上。"))
-        _mark_unpaid(row, left)
+        _set_unpaid_households(row, left)
         line = money.MoneyLineInput(SHARED, owed - row.unpaid, on, incoming=False, what=row.title, receipt=receipt)
         money.record_money_lines(row.thread, [line], by=by, now=now)
         row.pay_on = on
@@ -164,7 +164,7 @@ def record_returned_payments(
         require(on >= first, _("退回的日子不能早于发放。"))
         line = money.MoneyLineInput(RETURNED, sum(one.fen for one in back), on, incoming=True, what=why)
         money.record_money_lines(row.thread, [line], by=by, now=now)
-        _mark_unpaid(row, [*back, *(one for one in listed if one.portions[0].unpaid)])
+        _set_unpaid_households(row, [*back, *(one for one in listed if one.portions[0].unpaid)])
         if row.revoked:
             stop_revoked_payout(held, row)
         held.save_with_entry(row, "payout_returned", fen=line.fen, why=why)
@@ -183,7 +183,7 @@ def withdraw_payout(*, payout: Payout, why: str, by: Viewer, now: datetime, key:
             return
         for line in money.list_unreversed_lines(money.list_money_lines(row.thread)):
             money.reverse_money_line(row.thread, str(line.uuid), why=why, by=by, now=now)
-        _mark_unpaid(row, [])
+        _set_unpaid_households(row, [])
         row.state = State.DECIDED
         if row.revoked:
             stop_revoked_payout(held, row)

@@ -114,7 +114,9 @@ def propose_to_meeting(*, row: Draft, procedure: str, by: Viewer, now: datetime,
 def propose_expiring_contracts(*, now: datetime) -> None:
     """Put each contract that ends within ninety days and has no successor on the next agenda, once."""
     today = to_local_date(now)
-    soon = Contract.objects.filter(proposed_on=None, ends_on__range=(today, today + timedelta(days=law.ENDING_DAYS)))
+    soon = Contract.objects.filter(
+        proposed_on=None, ends_on__range=(today, today + timedelta(days=law.EXPIRY_WARNING_DAYS))
+    )
     if not soon.exists():  # as in nearly every tick
         return
     for row in queries.filter_expiring_leases(soon.filter(books__group__ended_on=None), today).order_by("pk"):

@@ -10,7 +10,7 @@ from mulin.core import laws
 from mulin.core.laws import Provision
 from mulin.core.refusals import require
 
-ENDING_DAYS = 90  # before its end a contract is proposed for the agenda
+EXPIRY_WARNING_DAYS = 90  # before its end a contract is proposed for the agenda
 MISTAKE_DAYS, DROPPED_DAYS = 7, 100  # a contract dropped later than the first stays on the board for the second
 POSTING_DAYS = 15  # after a period, to put up its account
 
@@ -54,7 +54,7 @@ COMMON_PROVISIONS = (
     Provision(_("租金到期一个月还没交的，向大家公布。")),
     Provision(_("租十年以上算长；单价不到附近同类中间价的三分之二算便宜。")),
 )
-VILLAGE = (
+VILLAGE_PROVISIONS = (
     Provision(
         _("成员身份只因法律和章程写明的原因终止；妇女和男子权利平等，不因结婚、离婚而丧失。"),
         laws.COLLECTIVES,
@@ -63,7 +63,7 @@ VILLAGE = (
     Provision(_("成员大会或者代表大会作决定，要全体的三分之二以上同意。"), laws.COLLECTIVES, (26, 27, 28)),
     Provision(_("工作报告、财务报告和收益分配方案，开会前十天要让成员查阅。"), laws.COLLECTIVES, (46,)),
 )
-ESTATE = (
+ESTATE_PROVISIONS = (
     Provision(_("利用共有部分得到的收入，扣除合理成本以后属于全体业主。"), laws.CIVIL_CODE, (282,)),
     Provision(_("物业要定期公开共有部分的经营和收益情况。"), laws.CIVIL_CODE, (943,)),
     Provision(_("利用共有部分经营，由业主共同决定。"), laws.CIVIL_CODE, (278,)),

@@ -173,7 +173,7 @@ def _build_contract_change_actions(
     }
 
 
-def _find_next_step(row: Contract, actions: dict[str, Action]) -> tuple[str, str | Link]:
+def _suggest_next_contract_step(row: Contract, actions: dict[str, Action]) -> tuple[str, str | Link]:
     today = timezone.localdate()
     if actions["sign"].offered:
         return _("已获准，签订后登记并上传合同原件。"), "sign"
@@ -237,7 +237,7 @@ def show_contract(request: Request, number: str) -> HttpResponse:
     if waiting and not actions["sign"].offered:
         turn, next_step = get_next_approval_step(waiting, context["items"], by)
     else:
-        turn, next_step = _find_next_step(row, actions)
+        turn, next_step = _suggest_next_contract_step(row, actions)
     context |= {
         "turn": turn,
         "status": desk_components.build_contract_state_cell(row),

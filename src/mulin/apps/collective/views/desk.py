@@ -167,7 +167,7 @@ def build_books_actions(request: Request, books: Books) -> dict[str, Action]:
     return {name: action for name, action in actions.items() if name != "plan" or books.has_members}
 
 
-def _find_next_step(books: Books, unposted: Statement | None) -> tuple[str, str | Link]:
+def _suggest_next_bookkeeping_step(books: Books, unposted: Statement | None) -> tuple[str, str | Link]:
     here = desk_components.get_staff_url(books)
     if unposted:
         return _("公示已生成，请打印、张贴并上传照片。"), Link(
@@ -211,7 +211,9 @@ def show_books_desk(request: Request, number: str) -> HttpResponse:
     # A statement that was made again before it hung is superseded by the later one.
     latest = books.statements.select_related("thread").defer("content").order_by("-pk")
     newest = (latest.filter(kind=kind).first() for kind in Statement.Kind.values)
-    turn, next_step = _find_next_step(books, next((one for one in newest if one and not one.posted_on), None))
+    turn, next_step = _suggest_next_bookkeeping_step(
+        books, next((one for one in newest if one and not one.posted_on), None)
+    )
     shown = {"books": books, "turn": turn, "sections": desk_components.list_books_tabs(books, "desk")}
     record = Record(
         title=books.group.title,

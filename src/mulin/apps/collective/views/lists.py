@@ -61,7 +61,7 @@ def serve_books_section(
     return serve_list(request, Listing(**defaults | parts), "collective/section_list.html", context)
 
 
-def _build_any_of_filter(name: str, label: Text, options: dict[str, tuple[Text, Q]]) -> ChoiceFilter:
+def _build_multi_choice_filter(name: str, label: Text, options: dict[str, tuple[Text, Q]]) -> ChoiceFilter:
     def filter_by_ticked_options(rows: Any, ticked: list[str]) -> Any:
         return rows.filter(reduce(or_, (options[one][1] for one in ticked)))
 
@@ -129,10 +129,10 @@ def list_contracts(request: Request, number: str) -> HttpResponse:
         ],
         filters=[
             SearchFilter(_("资产、承租方或编号"), ["what", "tenant", "thread__number"]),
-            _build_any_of_filter(
+            _build_multi_choice_filter(
                 "state", _("状态"), {name: (desk_components.CONTRACT_STATES[name][0], q) for name, q in states.items()}
             ),
-            _build_any_of_filter("due", _("只看"), due),
+            _build_multi_choice_filter("due", _("只看"), due),
             DateFilter(_("到期日期"), "ends_on"),
         ],
         links=[Link(_("导入表格"), reverse("imports:contracts"), "upload")],
@@ -182,7 +182,7 @@ def list_assets(request: Request, number: str) -> HttpResponse:
         filters=[
             SearchFilter(_("名称、编号或坐落"), ["name", "code", "where"], storable=True),
             ChoiceFilter("kind", _("类别"), Asset.Kind.choices),
-            _build_any_of_filter(
+            _build_multi_choice_filter(
                 "use",
                 _("使用情况"),
                 {
@@ -239,7 +239,7 @@ def list_transactions(request: Request, number: str) -> HttpResponse:
         views=[ALL, *(ListTab(word, f"?way={name}") for name, (word, _condition) in ways.items())],
         filters=[
             SearchFilter(_("摘要"), ["what"]),
-            _build_any_of_filter("way", _("收支"), ways),
+            _build_multi_choice_filter("way", _("收支"), ways),
             ChoiceFilter("kind", _("类别"), [(code, kind.title) for code, kind in KINDS.items()]),
             DateFilter(_("日期"), "day"),
         ],
@@ -282,7 +282,7 @@ def list_statements(request: Request, number: str) -> HttpResponse:
         views=[ALL, ListTab(_("待张贴"), "?state=made")],
         filters=[
             ChoiceFilter("kind", _("类别"), Statement.Kind.choices),
-            _build_any_of_filter("state", _("状态"), states),
+            _build_multi_choice_filter("state", _("状态"), states),
             DateFilter(_("张贴日期"), "posted_on"),
         ],
     )

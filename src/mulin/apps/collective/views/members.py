@@ -48,12 +48,14 @@ GONE = _("已迁出或去世")
 
 def _submit_member_form(books: Books, form: member_forms.MemberForm, **acting: Any) -> None:
     said = form.cleaned_data
-    outside = said["outside"] or said["kind"] == Stake.Kind.COLLECTIVE or members.OUTSIDE.search(said["who"])
+    outside = (
+        said["outside"] or said["kind"] == Stake.Kind.COLLECTIVE or members.NON_RESIDENT_SUFFIX.search(said["who"])
+    )
     person = None if outside else person_lookup.resolve_person_field(form, "who", acting["by"])
     facts = {name: said[name] for name in ("shares", "starts_on", "why", "kind")}
     row = Stake(
         person=person,
-        name=person.name if person else clean_place_name(members.OUTSIDE.sub("", said["who"]), 120),
+        name=person.name if person else clean_place_name(members.NON_RESIDENT_SUFFIX.sub("", said["who"]), 120),
         birth_year=None if person else said["birth_year"],
         household=collapse_whitespace(said["household"]),
         account=said["account"] or "",

@@ -44,7 +44,7 @@ SHOWN = ("day", "kind", "what", "fen", "incoming", "counters")  # of a line of m
 def list_open_books(request: Request) -> HttpResponse:
     """List the groups that keep public books, with the rules. Bookkeepers get the staff list instead."""
     by, rule = request.viewer, LocalRule.get_in_force(timezone.localdate())
-    context = {"rule": rule, "provisions": (*law.COMMON_PROVISIONS, *law.VILLAGE, *law.ESTATE)}
+    context = {"rule": rule, "provisions": (*law.COMMON_PROVISIONS, *law.VILLAGE_PROVISIONS, *law.ESTATE_PROVISIONS)}
     if by.can_somewhere(KEEPER_PERMISSION) or by.can_somewhere("rules.set"):
         return serve_list(request, build_books_listing(request, rule), "collective/books_list.html", context)
     if request.method == "POST":

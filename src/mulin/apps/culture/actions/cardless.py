@@ -17,7 +17,7 @@ from django.utils.translation import gettext as _
 from mulin import canon
 from mulin.apps.culture.actions import lottery, sign_ups
 from mulin.apps.culture.actions.locking import ActivityTransaction, activity_transaction, format_spoken_time
-from mulin.apps.culture.actions.place_notices import notify_of_places
+from mulin.apps.culture.actions.place_notices import notify_admitted_people
 from mulin.apps.culture.actions.waiting_list_offers import format_sign_up_reference
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.queries import cardless_review, sign_up_lists
@@ -89,7 +89,7 @@ def resolve_pending_sign_up(held: ActivityTransaction, row: SignUp, state: str) 
     elif state == State.IN and held.activity.stage == Stage.DRAWN:
         held.notify_people([(row.person, format_sign_up_reference(row), f"还有空位，报名号{row.code}有名额了。")])
     elif state == State.IN:
-        notify_of_places(held, [row])
+        notify_admitted_people(held, [row])
 
 
 def _is_below_unchecked_limit(held: ActivityTransaction, shift: Occasion | None) -> bool:

@@ -104,12 +104,12 @@ def notify_date_changes(held: ActivityTransaction, changed: Sequence[tuple[Occas
     appointments.announce_date_changes(notices, now=held.writer.now, by=held.writer.by, bystanders=bystanders)
 
 
-def word_vacancy(title: str) -> str:
+def format_leader_vacancy_message(title: str) -> str:
     """Return the message that tells an activity's participants that its leader has left."""
     return f"“{title}”：老师或带队人不能再来了，社区正在找人接替。时间地点有变会另行通知。"
 
 
-def announce_leader(held: ActivityTransaction, former_title: str) -> None:
+def notify_leader_changed(held: ActivityTransaction, former_title: str) -> None:
     """Tell an activity's participants that it has a new leader, replacing any unsent message about the leader.
 
     The message leaves out the leader's name, which is not public.
@@ -121,8 +121,10 @@ def announce_leader(held: ActivityTransaction, former_title: str) -> None:
         return
     listed = activity.sign_ups.filter(Q(occasion=None) | Q(occasion__ends_at__gt=now), state__in=ACTIVE)
     people = Person.with_guests.filter(pk__in=listed.values("person")).exclude(pk=activity.leader.pk).order_by("pk")
-    sought = Notification.objects.filter(person__in=listed.values("person"), text=word_vacancy(former_title))
-    delivery_records.lapse_waiting(sought, now)
+    sought = Notification.objects.filter(
+        person__in=listed.values("person"), text=format_leader_vacancy_message(former_title)
+    )
+    delivery_records.expire_pending_notifications(sought, now)
     held.notify_people((person, about, "老师或带队人有调整，已经安排好了。") for person in people)
 
 

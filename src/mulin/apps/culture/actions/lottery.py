@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.culture.actions import waiting_list_offers
 from mulin.apps.culture.actions.locking import CANCELLED, ActivityTransaction, activity_transaction
-from mulin.apps.culture.actions.place_notices import notify_of_places
+from mulin.apps.culture.actions.place_notices import notify_admitted_people
 from mulin.apps.culture.models import Activity, SignUp
 from mulin.apps.culture.queries import sign_up_lists
 from mulin.core.gate import SYSTEM, Viewer
@@ -51,7 +51,7 @@ def _close_sign_up_list(held: ActivityTransaction) -> None:
     held.writer.add_entry(activity.thread, "sign_up_closed", facts | {"list": sample.list_hash(tickets)})
     if activity.stage == Stage.FITS:
         _update_sign_ups(rows, state=State.IN)
-        notify_of_places(held, rows)
+        notify_admitted_people(held, rows)
 
 
 def _draw_places(held: ActivityTransaction, day: Day) -> None:
@@ -70,7 +70,7 @@ def _draw_places(held: ActivityTransaction, day: Day) -> None:
     facts = {"day": day.date.isoformat(), "code": day.code, "in": placed, "waiting": len(rows) - placed}
     held.writer.add_entry(activity.thread, "places_drawn", facts)
     won = [row for row in there if turns[row.code][1]]
-    notify_of_places(held, won)
+    notify_admitted_people(held, won)
     lost = "这次没有抽中。有人退出会通知您；下次报名，您多一支签。"
     short = ShortMessage("没有抽中，有人退出会通知您", title=activity.title)
     notes = [

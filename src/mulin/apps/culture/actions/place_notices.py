@@ -21,7 +21,7 @@ from mulin.core.notifications.template_fields import ShortMessage, TemplateKind,
 KIND = "culture.placed"
 
 
-def _build_placed_wording(activity: Activity, row: SignUp, first: Occasion | None) -> MessageWording:
+def _build_admission_message(activity: Activity, row: SignUp, first: Occasion | None) -> MessageWording:
     drawn = activity.stage == Activity.Stage.DRAWN
     news = f"报名号{row.code}抽中了。" if drawn else "报名的都有名额，不用抽签。"
     if first is None:
@@ -37,13 +37,13 @@ def _build_placed_wording(activity: Activity, row: SignUp, first: Occasion | Non
     )
 
 
-def notify_of_places(held: ActivityTransaction, rows: Sequence[SignUp]) -> None:
+def notify_admitted_people(held: ActivityTransaction, rows: Sequence[SignUp]) -> None:
     """Notify people that they have a place and when to come; send nothing after the last date."""
     first = held.list_upcoming_occasions().select_related("room").order_by("starts_at").first()
     link, notes = reverse("culture:activity", args=[held.activity.number]), []
     for row in rows:
         if row.person and first:
-            wording = _build_placed_wording(held.activity, row, first)
+            wording = _build_admission_message(held.activity, row, first)
             notes.append(
                 private_notices.PersonalNote(
                     row.person, format_sign_up_reference(row), wording.text, kind=KIND, short=wording.short, link=link
@@ -52,7 +52,7 @@ def notify_of_places(held: ActivityTransaction, rows: Sequence[SignUp]) -> None:
     private_notices.queue_personal_notes(notes, now=held.writer.now)
 
 
-def _reword_placed_messages(messages: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
+def _refresh_admission_messages(messages: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
     placed = SignUp.objects.filter(person__in={one.person_id for one in messages}, state=SignUp.State.IN)
     rows = {format_sign_up_reference(row): row for row in placed.select_related("activity")}
     ahead = Occasion.objects.filter(activity__in={row.activity_id for row in rows.values()}, ends_at__gt=now)
@@ -61,10 +61,10 @@ def _reword_placed_messages(messages: Sequence[Notification], now: datetime) -> 
     worded: dict[int, MessageWording | None] = dict.fromkeys(one.pk for one in messages)
     for message in messages:
         if (row := rows.get(message.about)) and (first := dates.get(row.activity_id)):
-            worded[message.pk] = _build_placed_wording(row.activity, row, None if first.cancelled else first)
+            worded[message.pk] = _build_admission_message(row.activity, row, None if first.cancelled else first)
     return worded
 
 
-def register_placed_notifications() -> None:
+def register_admission_notifications() -> None:
     """Register the notification of admission to an activity, whose text is refreshed on delivery."""
-    kinds.register(kinds.NotificationKind(KIND, reword=_reword_placed_messages))
+    kinds.register(kinds.NotificationKind(KIND, reword=_refresh_admission_messages))

@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.culture import policies
 from mulin.apps.culture.actions import dates
-from mulin.apps.culture.actions.date_notices import announce_leader
+from mulin.apps.culture.actions.date_notices import notify_leader_changed
 from mulin.apps.culture.actions.dates import OccasionPlan
 from mulin.apps.culture.actions.locking import (
     CANCELLED,
@@ -108,7 +108,9 @@ def _open_sign_up_period(activity: Activity, seats: PlaceSettings, when: Sequenc
     activity.stage, activity.closes_at, activity.look_at = Activity.Stage.OPEN, closes_at, closes_at
 
 
-def _may_announce(by: Viewer, place: Place, group: Group | None, parent: Activity | None, now: datetime) -> bool:
+def _may_announce_activity(
+    by: Viewer, place: Place, group: Group | None, parent: Activity | None, now: datetime
+) -> bool:
     if parent:
         return policies.may_run_activity(by, parent, to_local_date(now))
     if by.ref == SYSTEM.ref or by.can(policies.RUN_PERMISSION, place.path):
@@ -136,7 +138,7 @@ def announce_activity(
     `place` is a community or the street; a part of a larger activity takes its parent's place.
     """
     place = parent.place if parent else place
-    if not _may_announce(by, place, group, parent, now):
+    if not _may_announce_activity(by, place, group, parent, now):
         raise Http404
     require(kind in kinds.KINDS, _("请选择活动类别。"))
     require(when, _("请写哪一天、几点到几点。"))
@@ -202,7 +204,7 @@ def update_activity(
         activity.save()
         # by name: a guest without a telephone gets a new record whenever she is typed
         if succeeds or (before and before.name != (activity.leader.name if activity.leader else "")):
-            announce_leader(held, title)
+            notify_leader_changed(held, title)
         held.writer.update_thread(activity.thread, title=activity.title)
         held.writer.add_entry(activity.thread, "activity_described", {"hoped": activity.hoped})
 

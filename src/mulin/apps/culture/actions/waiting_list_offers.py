@@ -103,7 +103,7 @@ def _start_answer_period(message: Notification, now: datetime) -> None:
             Activity.objects.filter(pk=head.activity_id).update(look_at=now)
 
 
-def record_offer_told(*, number: str, code: str, by: Viewer, now: datetime, key: str = "") -> None:
+def record_offer_notified(*, number: str, code: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record that an organiser told a party of its offer, which starts the time to answer."""
     with activity_transaction(number, by=by, now=now, key=key) as held:
         party = list(held.activity.sign_ups.filter(code=code, state=State.OFFERED, untold=True))
@@ -156,7 +156,7 @@ def _expire_or_renew_offer(
         _notify_of_offer(held, party, if_told_now)
 
 
-def _compute_kept_release_time(held: ActivityTransaction) -> datetime:
+def _compute_reserved_release_time(held: ActivityTransaction) -> datetime:
     """Return when unused reserved places go to the waiting list: noon on the working day before the start."""
     activity = held.activity
     first: datetime = activity.occasions.filter(cancelled=False).aggregate(at=Min("starts_at"))["at"]
@@ -178,7 +178,7 @@ def _offer_free_places(held: ActivityTransaction, until: datetime) -> datetime |
         return None
     free = left = sign_up_lists.count_free_places(activity)
     empty = activity.kept and activity.kept - activity.sign_ups.filter(kept=True, state=State.IN).count()
-    release = _compute_kept_release_time(held) if empty else None
+    release = _compute_reserved_release_time(held) if empty else None
     if release and release <= held.writer.now:
         left, release = left + empty, None
     offered: list[SignUp] = []

@@ -255,7 +255,7 @@ def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -
     }
 
 
-def _find_next_step(
+def _suggest_next_activity_step(
     desk: ActivityDesk, actions: dict[str, Action], unrolled: list[ProgrammeSlot]
 ) -> tuple[Text, str | Link]:
     file, row = desk.file, desk.file.row
@@ -289,7 +289,7 @@ def manage_activity(request: Request, number: str) -> HttpResponse:
     unrolled = [slot for slot in file.slots if slot.unrolled and slot.row.ends_at <= file.now]
     actions = _build_activity_actions(desk, unrolled)
     actions["places"] = add_dependency_check(request, actions["places"], row)
-    turn, next_step = _find_next_step(desk, actions, unrolled)
+    turn, next_step = _suggest_next_activity_step(desk, actions, unrolled)
 
     def build_context() -> dict[str, Any]:
         listed = gate.filter_visible(row.sign_ups.filter(occasion=None, state__in=activities.ACTIVE), viewer, "list")

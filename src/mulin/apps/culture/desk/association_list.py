@@ -51,7 +51,7 @@ def list_filing_requirements() -> list[tuple[Text, list[associations.FilingRequi
     ]
 
 
-def _filter_states(rows: QuerySet[Association], ticked: list[str]) -> QuerySet[Association]:
+def _filter_associations_by_state(rows: QuerySet[Association], ticked: list[str]) -> QuerySet[Association]:
     found = Q(state__in=ticked, applied_at=None)
     return rows.filter(found | Q(applied_at__isnull=False) if APPLIED in ticked else found)
 
@@ -138,7 +138,10 @@ def build_association_listing(request: Request) -> Listing:
         filters=[
             SearchFilter(_("名称或编号"), apply=search_associations, storable=True),
             ChoiceFilter(
-                "state", _("状态"), [(name, word) for name, (word, _style) in STATES.items()], apply=_filter_states
+                "state",
+                _("状态"),
+                [(name, word) for name, (word, _style) in STATES.items()],
+                apply=_filter_associations_by_state,
             ),
             ChoiceFilter("kind", _("类别"), Association.Kind.choices),
             ChoiceFilter("place", _("社区"), [(one.path, one.title) for one in places], apply=filter_places),

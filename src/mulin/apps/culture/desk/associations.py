@@ -240,7 +240,9 @@ def _build_account_year_context(request: Request, row: Association) -> dict[str,
     return shown | {"owed": owed and chosen == today.year - 1}
 
 
-def _find_next_step(row: Association, *, lacking: int, owed: bool, files: bool) -> tuple[Text, str | Link]:
+def _suggest_next_association_step(
+    row: Association, *, lacking: int, owed: bool, files: bool
+) -> tuple[Text, str | Link]:
     if row.applied_at:
         return (_("核对材料，备案或退回。"), "file") if files else (_("请把材料送到街道，等待审核。"), "")
     if row.state == associations.IDEA:
@@ -280,7 +282,7 @@ def manage_association(request: Request, number: str) -> HttpResponse:
         name: add_dependency_check(request, offered[name], row.group) for name in {"lead", "close"} & offered.keys()
     }
     terms = queries.get_filing_requirements(associations.FILED, today, rules)
-    turn, next_step = _find_next_step(
+    turn, next_step = _suggest_next_association_step(
         row, lacking=terms.members - len(members), owed=year["owed"], files="file" in offered
     )
     staff = viewer.can_somewhere(RUN)

@@ -230,7 +230,7 @@ def _build_lesson_actions(row: Lesson, by: Viewer, *, waits: bool) -> dict[str, 
     return found
 
 
-def _find_next_step(row: Lesson, upload: Upload | None, *, reviews: bool) -> tuple[Text, str]:
+def _suggest_next_lesson_step(row: Lesson, upload: Upload | None, *, reviews: bool) -> tuple[Text, str]:
     if row.state == State.REVIEW:
         return (_("看过讲义和录像后，发布或退回修改。"), "publish") if reviews else (_("等待他人审核。"), "")
     if row.state != State.DRAFT:
@@ -248,7 +248,9 @@ def manage_lesson(request: Request, number: str) -> HttpResponse:
     row = get_lesson_or_404(request, number, "desk")
     upload = Upload.objects.filter(lesson=row).first()
     offered = _build_lesson_actions(row, request.viewer, waits=upload is not None)
-    turn, next_step = _find_next_step(row, upload, reviews="publish" in offered and offered["publish"].offered)
+    turn, next_step = _suggest_next_lesson_step(
+        row, upload, reviews="publish" in offered and offered["publish"].offered
+    )
     context: dict[str, Any] = {
         "upload": upload,
         "converts": ffmpeg.is_ffmpeg_installed(),

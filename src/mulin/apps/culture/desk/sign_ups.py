@@ -59,7 +59,7 @@ def _build_sign_up_state_cell(row: SignUp) -> Cell:
     return Cell(word, style=style, note=_("预留名额") if row.kept else "")
 
 
-def _find_party(desk: ActivityDesk, typed: str) -> sign_up_lists.SignUpParty | None:
+def _find_party_by_code(desk: ActivityDesk, typed: str) -> sign_up_lists.SignUpParty | None:
     row, code = desk.file.row, parse_sign_up_code(typed)
     found = sign_up_lists.find_parties_for_viewer(row, desk.request.viewer, code) if code else []
     return next((one for one in found if (one.head.code, one.head.activity_id) == (code, row.pk)), None)
@@ -84,7 +84,7 @@ def _serve_party_page(desk: ActivityDesk, party: sign_up_lists.SignUpParty) -> H
         ),
         "told": Action(
             _("已通知，等本人回话"),
-            lambda _form: waiting_list_offers.record_offer_told(**how),
+            lambda _form: waiting_list_offers.record_offer_notified(**how),
             offered=head.state == SignUp.State.OFFERED and head.untold,
             note=_("请告诉本人：下一个工作日下班以前回话，最晚不过活动开始。过时名额给下一位。"),
             icon="phone",
@@ -184,7 +184,7 @@ def list_activity_sign_ups(request: Request, number: str) -> HttpResponse:
     file = activities.get_activity_or_404(number, viewer, timezone.now(), "run")
     desk, row = ActivityDesk(request, file), file.row
     if "code" in request.GET:
-        party = _find_party(desk, request.GET["code"])
+        party = _find_party_by_code(desk, request.GET["code"])
         if party is None:
             raise Http404
         return _serve_party_page(desk, party)
@@ -217,5 +217,5 @@ def list_activity_sign_ups(request: Request, number: str) -> HttpResponse:
         links=[*(desk.list_paste_links() if come.offered else []), *desk.list_sign_up_check_links()],
         layout=choose_base_template(request.viewer),
     )
-    context = desk.build_context("sign_ups") | {"last": _find_party(desk, request.GET.get("last", ""))}
+    context = desk.build_context("sign_ups") | {"last": _find_party_by_code(desk, request.GET.get("last", ""))}
     return serve_list(request, listing, "culture/sign_ups.html", context)

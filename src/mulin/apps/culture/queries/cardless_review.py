@@ -14,7 +14,7 @@ from mulin.apps.culture.queries.activities import ACTIVE
 from mulin.apps.culture.rules import kinds
 from mulin.apps.culture.rules.cardless_limits import compute_unchecked_limit
 from mulin.core.gate import Viewer
-from mulin.core.parsing.sign_up_lines import Party
+from mulin.core.parsing.sign_up_lines import SignUpParty
 from mulin.core.people import phone
 from mulin.core.people.models import Person
 from mulin.core.people.pasted_lines import match_signups_to_residents
@@ -84,7 +84,8 @@ def match_sign_ups_to_residents(rows: Sequence[SignUp], within: str, viewer: Vie
     Name and address alone are not a clear match, because any neighbour knows both.
     """
     typed = [
-        Party((row.who,), row.door, phone.extract_phone_digits(row.person.phone if row.person else "")) for row in rows
+        SignUpParty((row.who,), row.door, phone.extract_phone_digits(row.person.phone if row.person else ""))
+        for row in rows
     ]
     proposals, seen = [], set()
     for row, party, match in zip(rows, typed, match_signups_to_residents(typed, within, viewer), strict=True):

@@ -64,7 +64,7 @@ def build_cardless_form_context(request: Request, file: ActivityDetails, *data: 
     }
 
 
-def _serve_form(request: Request, number: str, *, helping: bool) -> HttpResponse:
+def _serve_cardless_form(request: Request, number: str, *, helping: bool) -> HttpResponse:
     file, sent = activities.get_activity_or_404(number, request.viewer, timezone.now()), request.method == "POST"
     if not sent and not (file.gaps if helping else file.row.traits.signs_up and file.open):
         return redirect("culture:activity", number)
@@ -86,13 +86,13 @@ def _serve_form(request: Request, number: str, *, helping: bool) -> HttpResponse
 @declare_page_access(everybody=True, post=True)
 def submit_cardless_sign_up(request: Request, number: str) -> HttpResponse:
     """Handle a sign-up without a card, showing the form again with its input if it is refused."""
-    return _serve_form(request, number, helping=False)
+    return _serve_cardless_form(request, number, helping=False)
 
 
 @declare_page_access(everybody=True, post=True)
 def submit_cardless_shift(request: Request, number: str) -> HttpResponse:
     """Handle a sign-up without a card for a shift of an activity or of one of its parts."""
-    return _serve_form(request, number, helping=True)
+    return _serve_cardless_form(request, number, helping=True)
 
 
 def _authenticate_receipt(request: Request, file: ActivityDetails, typed: dict[str, str]) -> SignUpReceipt:

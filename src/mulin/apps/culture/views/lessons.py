@@ -29,7 +29,7 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines.typeset import Heading, LargePrint, Paragraph
 
 ROWS = 20
-SLICE = 2**16  # fits the socket's buffer, so the thread is free at once; a player asks for the next by itself
+RANGE_BYTES = 2**16  # fits the socket's buffer, so the thread is free at once; a player asks for the next by itself
 TYPES = {"film": "video/mp4", "sound": "audio/mpeg"}
 _downloads = threading.BoundedSemaphore(1)  # whole files under way in this process
 
@@ -78,7 +78,7 @@ def show_lesson(request: Request, number: str) -> HttpResponse:
     return render(request, "culture/lesson.html", build_player_context(get_lesson_or_404(request, number, "list")))
 
 
-class _Download:
+class _LimitedDownload:
     """A file stream that releases the download semaphore when it is closed."""
 
     def __init__(self, stream: IO[bytes]) -> None:
@@ -105,7 +105,7 @@ def _serve_recording(request: Request, recording: str, kind: str) -> HttpRespons
             busy = _("别人正在下载，请过几分钟再试。")
             return HttpResponse(busy, "text/plain; charset=utf-8", status=503, headers={"Retry-After": "120"})
         try:
-            file = _Download(storage.get_storage_backend().open_stream(name))
+            file = _LimitedDownload(storage.get_storage_backend().open_stream(name))
         except (OSError, storage.StorageUnavailable):
             _downloads.release()
             raise
@@ -113,7 +113,7 @@ def _serve_recording(request: Request, recording: str, kind: str) -> HttpRespons
         return cast("HttpResponse", FileResponse(file, content_type=kind, headers=headers))
     if not asked:
         return HttpResponse(status=416, headers={"Content-Range": f"bytes */{size}"})
-    asked = asked[:SLICE]
+    asked = asked[:RANGE_BYTES]
     data = storage.read_file(name, asked)
     if data is None:
         raise Http404

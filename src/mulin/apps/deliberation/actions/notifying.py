@@ -39,7 +39,7 @@ from mulin.core.records.days import end_of_day, to_local_date
 
 APP = "deliberation"
 POSTED, DUE = "resolution.posted", "resolution.due"  # kinds of message that later steps overtake
-TITLE = 20  # characters of a resolution that name it in a provider's template
+MAX_TITLE_LENGTH = 20  # characters of a resolution that name it in a provider's template
 _ITEMS = AgendaItem.objects.values_list(
     "meeting__thread__number", "order", "meeting", Exists(Attendance.objects.filter(meeting=OuterRef("meeting")))
 )
@@ -78,9 +78,11 @@ def get_objector_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
 def list_participant_recipients(topics: AgendaTopics) -> Iterator[Recipient]:
     """Yield everyone who spoke, moved, gave an opinion, objected or holds a duty on these topics, at any meeting."""
     items = _list_attended_items(topics)
-    motions = _list_item_values(items, Motion, "pk", "mover", "seconder")
+    motions = _list_agenda_item_column_values(items, Motion, "pk", "mover", "seconder")
     took_part = {seat for _pk, *seats in motions for seat in seats}
-    took_part.update(seat for model in (Speech, Opinion, Remark) for (seat,) in _list_item_values(items, model, "seat"))
+    took_part.update(
+        seat for model in (Speech, Opinion, Remark) for (seat,) in _list_agenda_item_column_values(items, model, "seat")
+    )
     if took_part:
         for seat in Attendance.objects.filter(pk__in=took_part - {None}).select_related("person").order_by("pk"):
             yield from _list_seat_recipients(seat, topics.place_path)
@@ -103,7 +105,9 @@ def _list_attended_items(topics: AgendaTopics) -> set[tuple[int, int]]:
     return {(meeting, order) for _number, order, meeting, sat in rows if sat}
 
 
-def _list_item_values(items: set[tuple[int, int]], model: type[Any], *columns: str) -> list[tuple[Any, ...]]:
+def _list_agenda_item_column_values(
+    items: set[tuple[int, int]], model: type[Any], *columns: str
+) -> list[tuple[Any, ...]]:
     """Return the given columns of a model's rows that belong to these agenda items."""
     if not items:
         return []
@@ -135,25 +139,25 @@ def _notify_resolution_audience(
     )
     everybody = audience.list_meeting_recipients(row.meeting, state, [row.motion.order], held.state.matters)
     text = f"决议“{shorten_title(row.text, 40)}”{news}"
-    details = replace(details, short=replace(short, title=short.title or shorten_title(row.text, TITLE)))
+    details = replace(details, short=replace(short, title=short.title or shorten_title(row.text, MAX_TITLE_LENGTH)))
     others = [one for one in everybody if one.key not in told]
     audience.notify_recipients(others, about=row.thread.number, text=text, now=held.writer.now, details=details)
 
 
-def _describe_duties(rows: Iterable[Duty]) -> str:
+def _describe_duties_with_deadlines(rows: Iterable[Duty]) -> str:
     return "；".join(
         f"{one.owner.name}{format_chinese_date(one.due_on)}前{format_for_quoting(one.what)}" for one in rows
     )
 
 
-def _withdraw_waiting(held: ResolutionTransaction, *kinds: str) -> None:
+def _cancel_pending_resolution_notices(held: ResolutionTransaction, *kinds: str) -> None:
     for kind in kinds:
         private_notices.withdraw_pending_notes([held.row.thread.number], now=held.writer.now, kind=kind)
 
 
 def announce_corrected_period(held: ResolutionTransaction, last: date) -> None:
     """Tell the people concerned the last day for objections after the day of posting was corrected."""
-    _withdraw_waiting(held, POSTED)
+    _cancel_pending_resolution_notices(held, POSTED)
     where, ends = format_for_quoting(held.state.posted_where), end_of_day(last)
     if ends <= held.writer.now:
         news, short = (
@@ -192,9 +196,9 @@ def notify_resolution_posted(held: ResolutionTransaction) -> None:
 
 def notify_resolution_in_force(held: ResolutionTransaction) -> None:
     """Notify the people concerned that a resolution is in force, listing each duty's unit and deadline."""
-    _withdraw_waiting(held, POSTED)
+    _cancel_pending_resolution_notices(held, POSTED)
     numbers = {duty.number for duty in held.state.duties.values()}
-    duties = _describe_duties(held.row.duties.select_related("owner").order_by("due_on", "pk"))
+    duties = _describe_duties_with_deadlines(held.row.duties.select_related("owner").order_by("due_on", "pk"))
     _notify_resolution_audience(
         held,
         f"生效了：{duties}。",
@@ -207,8 +211,10 @@ def notify_duty_done(held: ResolutionTransaction, name: str, how: str = "") -> N
     """Notify the people concerned that a duty of a resolution is done."""
     duty, today = held.state.duties[name], to_local_date(held.writer.now)
     if not any(one.due <= today for one in held.state.left):
-        _withdraw_waiting(held, DUE)
-    short = ShortMessage("决议里的这一项办完了", title=shorten_title(duty.what, TITLE), note=format_for_quoting(how))
+        _cancel_pending_resolution_notices(held, DUE)
+    short = ShortMessage(
+        "决议里的这一项办完了", title=shorten_title(duty.what, MAX_TITLE_LENGTH), note=format_for_quoting(how)
+    )
     _notify_resolution_audience(
         held, f"里的“{shorten_title(duty.what)}”办完了。{format_for_quoting(how)}", short, on_matters=[duty.number]
     )
@@ -220,13 +226,15 @@ def notify_duties_unfeasible(held: ResolutionTransaction, number: str) -> None:
         shorten_title(one.what, 30) for one in held.state.duties.values() if one.number == number and not one.done
     )
     if left:
-        short = ShortMessage("决议里的这一项办不了", title=shorten_title(left, TITLE), note=f"原因见{number}")
+        short = ShortMessage(
+            "决议里的这一项办不了", title=shorten_title(left, MAX_TITLE_LENGTH), note=f"原因见{number}"
+        )
         _notify_resolution_audience(held, f"里的“{left}”办不了，原因写在 {number} 上。", short, on_matters=[number])
 
 
 def notify_resolution_revoked(held: ResolutionTransaction, on_matters: Iterable[str]) -> None:
     """Notify the people concerned that a resolution was revoked, and why."""
-    _withdraw_waiting(held, POSTED, DUE)
+    _cancel_pending_resolution_notices(held, POSTED, DUE)
     _notify_resolution_audience(
         held,
         f"撤销了：{format_for_quoting(held.state.why)}。",
@@ -244,7 +252,7 @@ def send_due_duty_reminders(*, now: datetime) -> None:
     for number in sorted(set(due.values_list("resolution__thread__number", flat=True))):
         with resolution_transaction(number, by=SYSTEM, now=now) as held:
             rows = due.filter(resolution=held.row)
-            if duties := _describe_duties(rows.select_related("owner").order_by("pk")):
+            if duties := _describe_duties_with_deadlines(rows.select_related("owner").order_by("pk")):
                 rows.update(reminded_at=now)
                 short = ShortMessage("决议定的日子到了，还没办完", note=duties)
                 _notify_resolution_audience(

@@ -184,7 +184,7 @@ def post_resolution(
         require_no_blocking_violations(list_action_violations(procedure, meeting, "post_resolution", hung))
         if doubt := vote_counts.find_vote_invalidity(meeting, moved):
             raise Refusal(_("这次表决要重来：%(why)s") % {"why": doubt})
-        if left := len(room.list_unanswered_opinions(moved.item)) + _count_unanswered_elsewhere(held):
+        if left := len(room.list_unanswered_opinions(moved.item)) + _count_unanswered_opinions_elsewhere(held):
             raise Refusal(_("还有 %(n)s 条意见没有答复；每条都要写采纳、部分采纳还是没有采纳，和理由。") % {"n": left})
         until = compute_posting_period_end(procedure, hung)
         shown = _store_posting_photo(held, photo, now) if photo else ""
@@ -197,7 +197,7 @@ def post_resolution(
     return held.row
 
 
-def _count_unanswered_elsewhere(held: ResolutionTransaction) -> int:
+def _count_unanswered_opinions_elsewhere(held: ResolutionTransaction) -> int:
     """Count the unanswered opinions on a resolution's matters at other meetings, such as an earlier hearing."""
     here = AgendaItem.objects.filter(meeting=OuterRef("meeting"), order=OuterRef("order"), about__in=held.state.matters)
     return Opinion.objects.filter(Exists(here), answer="").exclude(meeting=held.row.meeting).count()

@@ -192,7 +192,7 @@ def _list_printout_links(held: MeetingFollowUp) -> list[Link]:
     ]
 
 
-def _find_next_step(held: MeetingFollowUp, opinions: Link) -> MeetingNextStep | None:
+def _find_post_meeting_step(held: MeetingFollowUp, opinions: Link) -> MeetingNextStep | None:
     """Return the next step to suggest after a meeting: minutes, answers, a resolution or confirmation."""
     if held.minutes is None and held.state.procedure:
         return MeetingNextStep("minutes", _("纪要初稿已按会场记录生成，请核对后公布。"))
@@ -217,7 +217,7 @@ def extend_meeting_record(request: Request, meeting: Meeting) -> MeetingRecordEx
     address = reverse("deliberation:opinions", args=[meeting.thread.number])
     opinions = Link(_("答复意见"), address, "send", _("会后办理"))
     found = build_paper_vote_action(meeting, held.state, request.viewer, held.now)
-    turn = _find_next_step(held, opinions) if held.over else None
+    turn = _find_post_meeting_step(held, opinions) if held.over else None
     if found and found["vote"].offered and not held.read.said.undecided:
         turn = MeetingNextStep(
             "vote", _("会开完后，照签到表和计票单登记表决结果；也可以进入会场边开边记。"), first=True

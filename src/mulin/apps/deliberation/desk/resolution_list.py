@@ -47,13 +47,13 @@ STATUS: dict[str, tuple[Text, str]] = {
 }
 
 
-def build_status_cell(row: Resolution) -> Cell:
+def build_resolution_status_cell(row: Resolution) -> Cell:
     """Build the table cell that shows a resolution's state."""
     text, style = STATUS[row.state]
     return Cell(text, style=style)
 
 
-def find_due_day(row: Resolution) -> date | None:
+def find_next_duty_deadline(row: Resolution) -> date | None:
     """Return the last day of a resolution's next duty, or None; the thread stores the midnight after that day."""
     return to_local_date(row.thread.due - timedelta(seconds=1)) if row.thread.due else None
 
@@ -89,7 +89,7 @@ def list_resolutions(request: Request) -> HttpResponse:
         parent=Link(meetings.TITLE, reverse("meetings:desk")),
         rows=rows.prefetch_related("duties__owner"),
         views=[
-            *meetings.build_state_views(rows, running),
+            *meetings.build_state_tabs(rows, running),
             ListTab(_("逾期"), f"?state={queries.LATE}", filter_by_states(rows, [queries.LATE]).count()),
         ],
         filters=[
@@ -101,11 +101,13 @@ def list_resolutions(request: Request) -> HttpResponse:
         ],
         columns=[
             Column(_("决议"), _build_title_cell),
-            Column(_("状态"), build_status_cell, sort="state"),
+            Column(_("状态"), build_resolution_status_cell, sort="state"),
             Column(_("承办单位"), _build_owners_cell),
             Column(_("通过日期"), lambda row: to_local_date(row.passed_at), sort="passed_at"),
             Column(
-                _("办理时限"), lambda row: build_due_cell(find_due_day(row), to_local_date(now)), sort="thread__due"
+                _("办理时限"),
+                lambda row: build_due_cell(find_next_duty_deadline(row), to_local_date(now)),
+                sort="thread__due",
             ),
         ],
         key="thread__number",

@@ -15,7 +15,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, pgettext, pgettext_lazy
 
 from mulin.apps.deliberation import actions
-from mulin.apps.deliberation.desk.resolution_list import TITLE, build_status_cell, find_due_day
+from mulin.apps.deliberation.desk.resolution_list import TITLE, build_resolution_status_cell, find_next_duty_deadline
 from mulin.apps.deliberation.forms.objections import ObjectionAnswerForm
 from mulin.apps.deliberation.forms.post_meeting import (
     DeleteDutyForm,
@@ -73,7 +73,7 @@ def _list_unanswered_objections(held: ResolutionPage) -> list[tuple[str, str]]:
     ]
 
 
-def _is_posting_over(row: Resolution) -> bool:
+def _is_posting_period_over(row: Resolution) -> bool:
     return row.state == State.POSTED and row.posted_until is not None and row.posted_until <= timezone.localdate()
 
 
@@ -131,7 +131,7 @@ def _build_resolution_actions(held: ResolutionPage, by: Viewer) -> dict[str, Act
             _("确认生效"),
             lambda form: actions.put_resolution_in_force(**how, **form.cleaned_data),
             TokenOnlyForm,
-            offered=_is_posting_over(row) and not waiting,
+            offered=_is_posting_period_over(row) and not waiting,
             note=_("生效后不再接受异议，各项分工进入承办单位的待办。"),
             paper=_("公示期间交来的异议条"),
             success=_("决议已生效。"),
@@ -173,7 +173,9 @@ def _list_resolution_links(row: Resolution) -> dict[str, Link]:
     return links
 
 
-def _find_next_step(held: ResolutionPage, offered: set[str], links: dict[str, Link]) -> MeetingNextStep | None:
+def _find_next_resolution_step(
+    held: ResolutionPage, offered: set[str], links: dict[str, Link]
+) -> MeetingNextStep | None:
     row = held.resolution
     own = {
         "answer": _("答复公示期间收到的异议，全部答复后决议才能生效。"),
@@ -204,9 +206,9 @@ def _build_resolution_context(held: ResolutionPage, turn: MeetingNextStep | None
     return {
         "page": held,
         "turn": turn,
-        "status": build_status_cell(row),
+        "status": build_resolution_status_cell(row),
         "steps": [step._replace(name=name) for step, name in zip(held.steps, names, strict=False)],
-        "due": build_due_cell(find_due_day(row), today),
+        "due": build_due_cell(find_next_duty_deadline(row), today),
         "duties": [(one, build_due_cell(one.duty.due_on, today)) for one in held.duties],
         "history": build_thread_timeline(row.thread, HEADINGS),
     }
@@ -225,7 +227,7 @@ def manage_resolution(request: Request, number: str, what: str = "") -> HttpResp
     # Links to an action's former URL lead to the record; forms posted there are still accepted.
     if what and request.method != "POST":
         return redirect(f"{url}?do={what}" if what in found else url)
-    turn = _find_next_step(held, {name for name, action in found.items() if action.offered}, links)
+    turn = _find_next_resolution_step(held, {name for name, action in found.items() if action.offered}, links)
     record = Record(
         title=Truncator(row.text).chars(40),
         url=url,

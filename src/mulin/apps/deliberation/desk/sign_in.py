@@ -13,7 +13,7 @@ from django.utils.translation import ngettext
 from mulin.apps.deliberation.desk.submissions import ActResult, Choices, Rest, SubmittedAct
 from mulin.apps.deliberation.queries.sign_in_search import SignInMatch, find_people_to_sign_in
 from mulin.apps.deliberation.rules import sign_in_sheet
-from mulin.apps.deliberation.rules.sign_in_sheet import Arrival
+from mulin.apps.deliberation.rules.sign_in_sheet import ParsedSignInLine
 from mulin.core import gate
 from mulin.core.groups.models import Group, Office
 from mulin.core.meetings import actions
@@ -43,7 +43,7 @@ CAPACITY_PRIORITY = (
 )
 
 
-def _choose_capacity(sent: SubmittedAct, comer: SignInMatch) -> str:
+def _choose_attendee_capacity(sent: SubmittedAct, comer: SignInMatch) -> str:
     """Return an attendee's capacity: from the meeting's list or an office held, else from the procedure."""
     if comer.office is not None:
         return Capacity.OFFICE
@@ -111,7 +111,7 @@ def _build_sign_in_arguments(sent: SubmittedAct, comer: SignInMatch) -> dict[str
         "office": comer.office,
         "listed": comer.listed,
         "name": comer.name,
-        "capacity": _choose_capacity(sent, comer),
+        "capacity": _choose_attendee_capacity(sent, comer),
         "of_age": sent.data.get("pick", "").startswith(ADULT),
         "another": sent.data.get("pick", "").endswith(ANOTHER),
     }
@@ -204,7 +204,7 @@ def handle_sign_in_sheet(sent: SubmittedAct) -> ActResult:
     return ActResult(said)
 
 
-def _resolve_sheet_line(sent: SubmittedAct, line: Arrival, start: datetime) -> SignInLine | Refusal:
+def _resolve_sheet_line(sent: SubmittedAct, line: ParsedSignInLine, start: datetime) -> SignInLine | Refusal:
     """Return a sheet line's attendee with arrival and departure times, or the refusal that explains the fault."""
     try:
         at = sign_in_sheet.resolve_meeting_time(start, line.came) if line.came else min(start, sent.at)

@@ -119,7 +119,7 @@ class MotionForm(AttendeeForm):
     text = forms.CharField(label=_("动议原文"), required=False, max_length=2000)
 
 
-class CountForm(ActForm):
+class VoteCountForm(ActForm):
     """The form for a count of hands and ballots; `pick` confirms that the missing voters cast no vote."""
 
     motion = forms.UUIDField(required=False)
@@ -166,7 +166,7 @@ class CountForm(ActForm):
         return data
 
 
-class CountCorrectionForm(CountForm):
+class CountCorrectionForm(VoteCountForm):
     """The form for corrected vote figures and the reason; `based_on` counts earlier corrections at page load."""
 
     based_on = WholeNumberField(required=False, min_value=0)
@@ -203,7 +203,7 @@ class BallotCorrectionForm(OptionBallotsForm):
     slip = WholeNumberField(min_value=1, max_value=MAX_VOTES, error_messages={"required": _("请写改第几张。")})
 
 
-class OptionsForm(ActForm):
+class SpendingOptionsForm(ActForm):
     """The form for a budget and the options it could pay for."""
 
     money = forms.CharField(max_length=40, error_messages={"required": _("请写一共有多少。")})

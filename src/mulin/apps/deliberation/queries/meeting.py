@@ -187,7 +187,7 @@ def _group_speeches_by_side(said: Room, order: int, texts: Mapping[str, str]) ->
     return [(title, words) for title, words in found if words]
 
 
-def _describe_vote_with_doubt(meeting: rules.MeetingState, motion: state.Motion) -> str:
+def _describe_vote_and_validity(meeting: rules.MeetingState, motion: state.Motion) -> str:
     doubt = vote_counts.find_vote_invalidity(meeting, motion)
     return vote_counts.describe_motion_result(meeting, motion) + (
         _("这次表决要重来：%(why)s") % {"why": doubt} if doubt else ""
@@ -198,7 +198,7 @@ def _list_item_votes(meeting: rules.MeetingState, said: Room, order: int) -> lis
     """Return an item's counted motions in order of voting, so an amendment precedes its main motion."""
     passed = {one.amends for one in said.motions.values() if one.amends and one.state == "passed"}
     found = [
-        CountedMotion(one.text, one.vote, _describe_vote_with_doubt(meeting, one), bool(one.amends), name in passed)
+        CountedMotion(one.text, one.vote, _describe_vote_and_validity(meeting, one), bool(one.amends), name in passed)
         for name, one in said.motions.items()
         if one.item == order and one.vote
     ]

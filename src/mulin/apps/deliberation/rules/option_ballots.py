@@ -53,7 +53,7 @@ def get_option_poll(room: Room, item: int) -> OptionPoll:
     return found
 
 
-def _require_open_item(meeting: MeetingState, said: MeetingEntry) -> int:
+def _require_open_agenda_item(meeting: MeetingState, said: MeetingEntry) -> int:
     item: int = said.payload["item"]
     require_agenda_item(meeting, item)
     require(not meeting.items[item].disposition, _("这个议题已经记了结果，不能再改勾的单子。"))
@@ -90,7 +90,7 @@ def _store_option_poll(room: Room, meeting: MeetingState, said: MeetingEntry, ti
 
 def apply_options_listed(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
     """Start a poll with a budget and options; replacing a poll that has ballots requires `anew`."""
-    fact, item = said.payload, _require_open_item(meeting, said)
+    fact, item = said.payload, _require_open_agenda_item(meeting, said)
     options = [(name, cost) for name, cost in fact["options"]]
     amounts.validate_costed_options(options, fact["money"])
     require(0 <= fact["most"] <= len(options), _("最多选几个，不能比选项还多。"))
@@ -105,7 +105,7 @@ def apply_options_listed(room: Room, meeting: MeetingState, said: MeetingEntry) 
 
 def apply_option_ballots_entered(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
     """Append ballots to a poll on spending options; each gets the next number."""
-    ticking = get_option_poll(room, _require_open_item(meeting, said))
+    ticking = get_option_poll(room, _require_open_agenda_item(meeting, said))
     slips = [_clean_option_ballot(ticking, plain) for plain in said.payload["slips"]]
     require(slips, _("还没有写勾了哪几项。"))
     require(STRUCK not in slips, _("要删掉一张，请用“改一张”。"))
@@ -114,7 +114,7 @@ def apply_option_ballots_entered(room: Room, meeting: MeetingState, said: Meetin
 
 def apply_option_ballot_corrected(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
     """Correct or delete one ballot of a poll; the other ballots keep their numbers."""
-    ticking, number = get_option_poll(room, _require_open_item(meeting, said)), said.payload["slip"]
+    ticking, number = get_option_poll(room, _require_open_agenda_item(meeting, said)), said.payload["slip"]
     require(1 <= number <= len(ticking.slips), _("没有第 %(n)s 张。") % {"n": number})
     slips = (
         *ticking.slips[: number - 1],

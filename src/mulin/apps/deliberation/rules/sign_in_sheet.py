@@ -32,7 +32,7 @@ _ONE_NAME = re.compile(r"(?:[^\W\d]|[·•.])+|[A-Za-z .'-]+")
 
 
 @dataclass(frozen=True)
-class Arrival:
+class ParsedSignInLine:
     """One parsed line of a sign-in sheet; `typed` keeps the original line for correction."""
 
     typed: str
@@ -70,7 +70,7 @@ def _extract_times(line: str) -> tuple[str, list[tuple[time, bool]]]:
     return _TIME.sub(collect_time, _DAY.sub(" ", line)), times
 
 
-def _is_readable(door: str, times: list[tuple[time, bool]]) -> bool:
+def _is_line_fully_parsed(door: str, times: list[tuple[time, bool]]) -> bool:
     """Return whether a whole line was parsed: no time is left over and no text follows a complete door number."""
     first = address.parse_address(door.partition(" ")[0])
     if first and first.door and address.parse_address(door) is None:
@@ -78,7 +78,7 @@ def _is_readable(door: str, times: list[tuple[time, bool]]) -> bool:
     return len(times) <= 2 and not re.search(r"[:点时]\d|\d[:点时]", door)
 
 
-def parse_sign_in_sheet(sheet: str) -> Iterator[Arrival]:
+def parse_sign_in_sheet(sheet: str) -> Iterator[ParsedSignInLine]:
     r"""Parse each line of a sign-in sheet that names somebody; a line without a time takes the previous line's.
 
     >>> [(one.who, one.door, one.came) for one in parse_sign_in_sheet("1. 王桂芳 3-201 18:55\n李志强，3幢202")]
@@ -90,13 +90,13 @@ def parse_sign_in_sheet(sheet: str) -> Iterator[Arrival]:
         who, door = _split_name_and_door(words)
         if not who:
             continue
-        if len(line) > LONGEST_LINE or not _is_readable(door, times):
-            yield Arrival(line, line[:LONGEST_LINE])  # which is nobody's name, so the line goes back
+        if len(line) > LONGEST_LINE or not _is_line_fully_parsed(door, times):
+            yield ParsedSignInLine(line, line[:LONGEST_LINE])  # which is nobody's name, so the line goes back
             continue
         came = next((at for at, left in times if not left), None)
         went = next((at for at, left in times if left), times[1][0] if times[1:] else None)
         above = above if came is None else came
-        yield Arrival(line, who, door, above, went)
+        yield ParsedSignInLine(line, who, door, above, went)
 
 
 def resolve_meeting_time(begins: datetime, at: time) -> datetime:

@@ -43,7 +43,7 @@ from mulin.core.workbench import (
 )
 from mulin.core.workbench.list_pages import render_list
 
-EXCERPT = 120
+EXCERPT_LENGTH = 120
 
 
 def get_default_community_path(viewer: Viewer) -> str:
@@ -68,7 +68,7 @@ def build_diary_input(data: dict[str, Any], now: datetime) -> DiaryInput:
 
 
 def _build_entry_link_cell(entry: DiaryEntry, text: str = "") -> Cell:
-    words = truncatechars(text or entry.text, EXCERPT) or _("（只有照片）")
+    words = truncatechars(text or entry.text, EXCERPT_LENGTH) or _("（只有照片）")
     return Cell(words, href=reverse("diary:entry", args=[entry.uuid]))
 
 

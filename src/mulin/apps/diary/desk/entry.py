@@ -23,7 +23,7 @@ from mulin.apps.diary.forms import (
     EditEntryForm,
     FollowUpDateForm,
     ResolutionForm,
-    TagForm,
+    TagPeopleForm,
     VoiceFromEntryForm,
 )
 from mulin.apps.diary.models import DiaryEntry, DiaryPhoto, DiaryRecording
@@ -93,7 +93,7 @@ def _build_entry_actions(request: Request, entry: DiaryEntry, now: datetime) -> 
             settled=Resolution(data["way"], data["what"], data["whom"], data["due_on"]), key=data["key"], **own
         )
 
-    def tag_people(form: TagForm) -> None:
+    def tag_people(form: TagPeopleForm) -> None:
         chosen, household = form.cleaned_data["person"], form.cleaned_data["household"]
         actions.tag_diary_entry(
             people=map(_parse_uuid_or_404, chosen or ()), household=household and _parse_uuid_or_404(household), **own
@@ -139,7 +139,7 @@ def _build_entry_actions(request: Request, entry: DiaryEntry, now: datetime) -> 
         "tag": Action(
             _("关联居民"),
             tag_people,
-            partial(TagForm, people=people, households=households, initial=tagged),
+            partial(TagPeopleForm, people=people, households=households, initial=tagged),
             offered=bool(people or households),
             note=_("居民查得到日记里提到过自己，看不到内容。"),
             icon="user-round",

@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.diary.actions.handover import hand_over_diary, revoke_diary_handover
 from mulin.apps.diary.desk.entries import build_entry_columns
-from mulin.apps.diary.forms import HandOverForm
+from mulin.apps.diary.forms import DiaryHandoverForm
 from mulin.apps.diary.models import DiaryHandOver
 from mulin.apps.diary.queries import entries as queries
 from mulin.apps.diary.queries.volumes import list_diary_volumes
@@ -42,7 +42,7 @@ def list_diary_handovers(request: Request) -> HttpResponse:
     action = Action(
         _("交接给同事"),
         lambda form: hand_over_diary(successor=form.cleaned_data["successor"].uuid, by=viewer, now=now),
-        HandOverForm,
+        DiaryHandoverForm,
         note=_("同事可以查看您到现在为止写的日记，不能修改。日记里写到的居民查得到这次交接。您随时可以收回。"),
         success=_("已交接，同事可以查看到现在为止的日记。"),
     )

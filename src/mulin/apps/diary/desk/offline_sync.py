@@ -49,7 +49,7 @@ def build_form_error_response(form: Form) -> JsonResponse:
 
 
 @declare_page_access(everybody=True)
-def report_signed_in_worker(request: Request) -> HttpResponse:
+def show_signed_in_worker(request: Request) -> HttpResponse:
     """Tell the phone who is signed in before it shows or sends drafts; the owner is empty if no worker is."""
     viewer = request.viewer
     if not viewer.can_somewhere("voice.record"):

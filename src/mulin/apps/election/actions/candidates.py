@@ -65,7 +65,7 @@ def _record_eligibility_check(held: ElectionTransaction, row: Candidate, checker
     held.apply_entry("candidate_checked", {"key": str(row.order), **named_kin})
 
 
-def _lapse_conflicted_checks(held: ElectionTransaction, row: Candidate) -> None:
+def _cancel_conflicted_eligibility_checks(held: ElectionTransaction, row: Candidate) -> None:
     """Cancel the eligibility checks made by a new candidate or the household, except of those already elected."""
     elected = {key for keys in held.state.seated.values() for key in keys}
     rivals = held.row.candidates.filter(withdrawn=False).exclude(checker="").select_related("person")
@@ -157,7 +157,7 @@ def nominate_candidate(
                 "digest": compute_candidate_digest(row, []),
             },
         )
-        _lapse_conflicted_checks(held, row)
+        _cancel_conflicted_eligibility_checks(held, row)
         if collapse_whitespace(checker):
             _record_eligibility_check(held, row, checker)
         held.notify_people([person], "您被提名为候选人。不愿意参选，请告诉选举委员会。")
@@ -254,7 +254,7 @@ def confirm_candidate_eligible(
         # A write-in was never nominated, so the checks made at nomination are made now.
         if row.proposer == _BY.BALLOT:
             _enforce_candidate_separation(held, row)
-            _lapse_conflicted_checks(held, row)
+            _cancel_conflicted_eligibility_checks(held, row)
         held.notify_people([row.person], f"经{row.checker}审查，您是正式候选人了。")
 
 

@@ -18,7 +18,7 @@ from mulin.core.notifications.appointments import AppointmentSubject, DateChange
 from mulin.core.notifications.date_wording import DateWordingStyle, Phrase, Slot
 from mulin.core.people.models import Person
 
-STYLE = DateWordingStyle(
+DATE_WORDING = DateWordingStyle(
     "election",
     heading="{title}：",
     new=Phrase("定在{when}，{place}。", "定在{when}，{place}", "请您来投票"),
@@ -35,27 +35,32 @@ def get_election_slot(held: ElectionTransaction) -> Slot:
     return Slot(held.state.starts_at, place=held.state.room)
 
 
-def _find_arranged(row: Election) -> QuerySet[Voter]:
+def _list_voters_with_arrangements(row: Election) -> QuerySet[Voter]:
     """Return the voters who give or hold a proxy, or who are assigned to a mobile ballot box."""
     return row.voters.filter(Q(holder__isnull=False) | Q(held__isnull=False) | Q(box__mobile=True)).order_by("pk")
 
 
-def list_concerned(row: Election) -> list[Person]:
+def list_affected_people(row: Election) -> list[Person]:
     """Return the people whom a change affects: candidates, and voters with a proxy or a mobile ballot box."""
     standing = row.candidates.filter(withdrawn=False).select_related("person")
-    people = [one.person for one in standing] + [one.person for one in _find_arranged(row).select_related("person")]
+    people = [one.person for one in standing] + [
+        one.person for one in _list_voters_with_arrangements(row).select_related("person")
+    ]
     return [person for person in people if person]
 
 
-def list_unregistered(row: Election) -> list[tuple[str, Addressee]]:
+def list_affected_name_only_addressees(row: Election) -> list[tuple[str, Addressee]]:
     """Return the app label and addressee of each affected candidate or voter who has no person record."""
-    lists = row.candidates.filter(withdrawn=False), _find_arranged(row)
+    lists = row.candidates.filter(withdrawn=False), _list_voters_with_arrangements(row)
     lines = [line for rows in lists for line in rows.filter(person=None).exclude(name=ERASED_NAME).values_list("uuid")]
     # The join to the proxies held repeats a voter who holds several, so duplicates are dropped.
-    return [(direct_recipients.APP, bare_names.address_line(line, row.place.path)) for (line,) in dict.fromkeys(lines)]
+    return [
+        (direct_recipients.APP, bare_names.build_bare_name_addressee(line, row.place.path))
+        for (line,) in dict.fromkeys(lines)
+    ]
 
 
-def find_names(lines: Collection[UUID]) -> Iterator[tuple[UUID, str]]:
+def list_candidate_and_voter_names(lines: Collection[UUID]) -> Iterator[tuple[UUID, str]]:
     """Yield the uuid and display name of each candidate and voter with one of these uuids."""
     yield from ((one.uuid, str(one)) for one in Candidate.objects.filter(uuid__in=lines))
     yield from Voter.objects.filter(uuid__in=lines).values_list("uuid", "name")
@@ -65,9 +70,11 @@ def notify_election_date_change(held: ElectionTransaction, before: Slot, after: 
     """Notify the affected candidates and voters that an election was rescheduled or cancelled."""
     with translation.override("zh-hans"):
         subject = AppointmentSubject(
-            held.number, STYLE, str(held.row), reverse("election:election", args=[held.number])
+            held.number, DATE_WORDING, str(held.row), reverse("election:election", args=[held.number])
         )
     change = DateChange("vote", before, after, why)
-    notices = appointments.build_notices_for_people(list_concerned(held.row), subject, change)
-    notices += [DateChangeNotice(draft, subject, change, app) for app, draft in list_unregistered(held.row)]
+    notices = appointments.build_notices_for_people(list_affected_people(held.row), subject, change)
+    notices += [
+        DateChangeNotice(draft, subject, change, app) for app, draft in list_affected_name_only_addressees(held.row)
+    ]
     appointments.announce_date_changes(notices, now=held.writer.now, bystanders=[(subject, change)])

@@ -21,7 +21,7 @@ from mulin.apps.election.queries.election_file import WRITE_IN_PREFIX, compute_c
 from mulin.apps.election.queries.eligibility import list_office_obstacles
 from mulin.apps.election.queries.write_ins import find_write_in_person, suggest_spelling_merges
 from mulin.apps.election.rules import ballots, rules_text, voting
-from mulin.apps.election.rules.state import Pile, Vote
+from mulin.apps.election.rules.state import TableGroupTotals, Vote
 from mulin.core.events import PledgeMade, PledgeTaken, publish_event
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.actions import add_group_member, appoint_to_office, end_group_membership, end_office
@@ -124,7 +124,7 @@ def announce_vote_result(
         keys = {WRITE_IN_PREFIX + name: one["key"] for name, one in zip(names, written, strict=True)}
         vote = replace(vote, joined={digest: keys.get(target, target) for digest, target in vote.joined.items()})
         piles = [
-            voting.serialize_pile(Pile(tables, count.compute_vote_totals(held, vote, tables)))
+            voting.serialize_table_group_totals(TableGroupTotals(tables, count.compute_vote_totals(held, vote, tables)))
             for tables in voting.pool_small_tables(vote)
         ]
         more = {"joined": vote.joined, "photos": _store_tally_sheet_photos(held, vote, photos or {})}

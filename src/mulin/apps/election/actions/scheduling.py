@@ -31,7 +31,7 @@ from mulin.core.meetings.actions.scheduling import clean_required_line
 from mulin.core.meetings.models import Capacity, Meeting
 from mulin.core.meetings.queries import HELD_STATES
 from mulin.core.meetings.queries.procedures import get_rules_in_force
-from mulin.core.meetings.rooms import need_open
+from mulin.core.meetings.rooms import require_room_open
 from mulin.core.notifications import appointments, private_notices
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import find_community_of_path
@@ -48,7 +48,7 @@ def _clean_date_and_room(starts_at: datetime, room: str, place_path: str, now: d
     require(abs((starts_at - now).days) <= 366, _("选举日要在前后一年以内，请核对年份。"))
     name = clean_required_line(room, 80, _("请写在哪里选。"))
     if starts_at > now:
-        need_open(name, place_path, to_local_date(starts_at))
+        require_room_open(name, place_path, to_local_date(starts_at))
     return {"starts_at": starts_at.isoformat(), "room": name}
 
 

@@ -73,7 +73,7 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
     )
     approve = desk.build_action(
         _("确定正式候选人"),
-        forms.ApprovalForm,
+        forms.ConfirmCandidatesForm,
         candidate_actions.confirm_several_candidates,
         then=desk.build_page_url("keep"),
         offered=wanted and not state.recommending and any(not (one.checked or one.withdrawn) for one in rows),

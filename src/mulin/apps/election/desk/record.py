@@ -90,7 +90,7 @@ def _build_result_actions(desk: ElectionDesk, step: str) -> dict[str, Action]:
         ),
         "handed": desk.build_action(
             _("登记工作移交"),
-            forms.HandOverForm,
+            forms.OfficeHandoverForm,
             results.record_handover,
             offered=state.awaits_handover,
             note=_("移交日期公开。登记后，本次选举不再出现在待办里。"),

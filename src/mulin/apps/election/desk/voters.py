@@ -73,7 +73,7 @@ def _build_register_actions(desk: ElectionDesk) -> dict[str, Action]:
         "notice": desk.build_notice_action(),
         "voter": desk.build_action(
             _("登记选民"),
-            forms.VoterForm,
+            forms.RegisterVoterForm,
             voters.register_voters,
             then=desk.build_page_url("register", do="voter"),
             offered=_is_register_open(desk.file) and not state.rules.by_meeting,
@@ -237,7 +237,7 @@ def register_voters_by_place(request: Request, number: str) -> HttpResponse:
     if place or request.method == "POST":
         action = desk.build_action(
             _("登记这些选民"),
-            forms.VotersForm,
+            forms.RegisterPlaceVotersForm,
             voters.register_voters,
             about=place,
             then=desk.build_page_url("keep") if place == file.row.place else "",
@@ -253,7 +253,7 @@ def register_voters_by_place(request: Request, number: str) -> HttpResponse:
             context=lambda: context,
         )
         return serve_action(request, subject, action, "voters")
-    counts = voter_register.count_unregistered(file, request.viewer)
+    counts = voter_register.count_unregistered_residents(file, request.viewer)
     listing = Listing(
         title=_("按楼栋批量登记"),
         subtitle=str(file.row),

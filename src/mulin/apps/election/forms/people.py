@@ -21,13 +21,13 @@ from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 
 
-def _build_of_age_field() -> forms.Field:
+def _build_age_verified_field() -> forms.Field:
     return forms.BooleanField(
         label=_("已核实：选举日满 18 周岁"), required=False, help_text=_("今年才满 18 岁，或者没有登记出生年份的才要勾")
     )
 
 
-class GroundForm(StepForm):
+class RegistrationGroundForm(StepForm):
     """A base form for the legal ground on which people are registered as voters."""
 
     ground = forms.ChoiceField(label=_("登记依据"), widget=forms.RadioSelect)
@@ -37,14 +37,14 @@ class GroundForm(StepForm):
         self.set_choices("ground", [(one.value, one.label) for one in GROUNDS[self.file.state.rules.code]])
 
 
-class VoterForm(GroundForm):
+class RegisterVoterForm(RegistrationGroundForm):
     """The form for registering one voter."""
 
     people = ("who",)
     who = forms.CharField(
         label=_("姓名"), max_length=120, help_text=PERSON_HELP_TEXT, widget=forms.TextInput({"autofocus": True})
     )
-    of_age = _build_of_age_field()
+    of_age = _build_age_verified_field()
     field_order = ["who", "ground"]
 
     def build_action_arguments(self) -> dict[str, Any]:
@@ -53,7 +53,7 @@ class VoterForm(GroundForm):
         return {"people": [data.pop("who")], **data}
 
 
-class VotersForm(GroundForm):
+class RegisterPlaceVotersForm(RegistrationGroundForm):
     """The form for registering the adults of one building or hamlet who declared on paper that they will vote."""
 
     chosen = forms.MultipleChoiceField(label=_("表示参加的居民"), required=False, widget=forms.CheckboxSelectMultiple)
@@ -183,7 +183,7 @@ class NominationForm(_CandidateForm):
     proposer = forms.ChoiceField(label=_("提名方式"), widget=forms.RadioSelect)
     proposers = WholeNumberField(label=_("联名人数"), min_value=0, max_value=30_000, required=False)
     checker = forms.CharField(label=_("审查人"), max_length=80, required=False, help_text=_("还没有审查就空着"))
-    of_age = _build_of_age_field()
+    of_age = _build_age_verified_field()
     field_order = ["who", "posts", "woman", "proposer", "proposers", "checker"]
 
     def adapt_fields(self) -> None:
@@ -203,7 +203,7 @@ class NominationsForm(StepForm):
     proposer = forms.ChoiceField(label=_("提名方式"), widget=forms.RadioSelect)
     proposers = WholeNumberField(label=_("联名人数"), min_value=0, max_value=30_000, required=False)
     checker = forms.CharField(label=_("审查人"), max_length=80, required=False, help_text=_("还没有审查就空着"))
-    of_age = _build_of_age_field()
+    of_age = _build_age_verified_field()
 
     def adapt_fields(self) -> None:
         """Add a name field and a sex field for each line."""
@@ -246,7 +246,7 @@ class NominationsForm(StepForm):
         return {"nominees": nominees, **{name: data[name] for name in self.common}}
 
 
-class ApprovalForm(StepForm):
+class ConfirmCandidatesForm(StepForm):
     """The form for choosing which nominees become official candidates."""
 
     orders = forms.TypedMultipleChoiceField(label=_("正式候选人"), coerce=int, widget=forms.CheckboxSelectMultiple)

@@ -159,7 +159,7 @@ class InstallOfficersForm(StepForm):
             del self.fields["approved_by"]
 
 
-class HandOverForm(StepForm):
+class OfficeHandoverForm(StepForm):
     """The form for the date on which the outgoing body handed over its work."""
 
     on = DayField(label=_("移交完成日期"), initial=timezone.localdate)

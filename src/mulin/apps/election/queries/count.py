@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.election.models import Objection, Sheet, Table
 from mulin.apps.election.queries.election_file import ElectionFile, compute_spelling_digest
 from mulin.apps.election.rules import ballot_marks, paper_tallies, result_text, rules_text
-from mulin.apps.election.rules.state import BallotFigures, Pile, Vote
+from mulin.apps.election.rules.state import BallotFigures, TableGroupTotals, Vote
 from mulin.core.places.normalization import build_name_key
 from mulin.core.records.models import Attachment
 from mulin.engines import tally
@@ -100,10 +100,10 @@ def list_table_progress(file: ElectionFile, vote: Vote, order: int | None = None
         disputed=Count("sheets", filter=first & second & Q(sheets__agreed="")),
     ).values_list("order", "one", "other", "settled", "disputed")
     found = [TableProgress(*row, closed=vote.tables.get(row[0]) is not None) for row in figures.order_by("order")]
-    return [_adjust_for_paper_table(vote, one) if one.order in vote.on_paper else one for one in found]
+    return [_adjust_progress_for_paper_tally(vote, one) if one.order in vote.on_paper else one for one in found]
 
 
-def _adjust_for_paper_table(vote: Vote, one: TableProgress) -> TableProgress:
+def _adjust_progress_for_paper_tally(vote: Vote, one: TableProgress) -> TableProgress:
     closed = vote.tables[one.order]
     return replace(one, settled=closed.papers if closed else 0, on_paper=True)
 
@@ -194,13 +194,13 @@ class VoteReport:
         return result_text.describe_counting_method(self.vote) if self.sums else ""
 
     @property
-    def piles(self) -> list[tuple[Pile, list[tuple[str, tally.Line]]]]:
+    def piles(self) -> list[tuple[TableGroupTotals, list[tuple[str, tally.Line]]]]:
         """Return each published group of tables with its totals, name by name."""
         rows = [(f"{post.title} {row.name}", row) for post in self.posts for row in post.rows]
         return [(pile, [(name, row.piles[at]) for name, row in rows]) for at, pile in enumerate(self.vote.piles)]
 
 
-def _get_pile_line(sums: tally.Sums, line: tally.Line) -> tally.Line:
+def _get_candidate_totals_in_group(sums: tally.Sums, line: tally.Line) -> tally.Line:
     """Return a name's totals in one group of counting tables, with no votes if it was written in only elsewhere."""
     void = sums.void_posts[line.post]
     absent = tally.Line(line.post, line.name, 0, 0, sums.papers - void, void, written=True)
@@ -216,7 +216,7 @@ def build_post_results(file: ElectionFile, vote: Vote, total: tally.Sums) -> lis
         rows = []
         for line in (one for one in total.lines if one.post == post.key):
             one = outcomes.get((line.post, line.name))
-            piles = [_get_pile_line(pile.sums, line) for pile in vote.piles]
+            piles = [_get_candidate_totals_in_group(pile.sums, line) for pile in vote.piles]
             said = result_text.describe_candidate_outcome(file.state, one, file.get_candidate_name) if one else ""
             elected, struck = bool(one and one.elected and not vote.set_aside), line.name in vote.ballot.struck
             if said and vote.set_aside:

@@ -48,7 +48,7 @@ def list_unregistered_residents(file: ElectionFile, place: Place, viewer: Viewer
     )
 
 
-def count_unregistered(file: ElectionFile, viewer: Viewer) -> Counter[str]:
+def count_unregistered_residents(file: ElectionFile, viewer: Viewer) -> Counter[str]:
     """Count the unregistered residents of every place in the community, by path."""
     homes = _filter_unregistered_residents(file, file.row.place, viewer).values_list("place_path", flat=True)
     return Counter(path for home in homes for path in list_path_prefixes(home))

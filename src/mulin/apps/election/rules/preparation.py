@@ -32,8 +32,8 @@ WRITTEN_ELSEWHERE = frozenset({"committee", "audit", "meeting"})  # Mulin record
 NOTICES_NAMING_VOTERS = frozenset(
     {"list", "rulings", "proxies"}
 )  # they name voters, so neither they nor their photos are on the web
-PRINTED = gettext_lazy("选票已经印了，现在不能改。要改，请先把这次投票作废。")
-CLOSED = gettext_lazy("投票已经开始，名单和委托不能再改。")
+BALLOTS_PRINTED_MESSAGE = gettext_lazy("选票已经印了，现在不能改。要改，请先把这次投票作废。")
+REGISTER_CLOSED_MESSAGE = gettext_lazy("投票已经开始，名单和委托不能再改。")
 
 
 def _parse_past_date(fact: Fact, at: datetime) -> date:
@@ -88,7 +88,7 @@ def apply_election_notice_posted(state: ElectionState, fact: Fact, at: datetime)
 
 def require_open_register(state: ElectionState, at: datetime) -> None:
     """Refuse changes to the voter register from the start of election day until the running vote ends."""
-    require(not (state.running and to_local_date(at) >= state.day), CLOSED)
+    require(not (state.running and to_local_date(at) >= state.day), REGISTER_CLOSED_MESSAGE)
 
 
 def apply_voters_changed(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
@@ -141,7 +141,7 @@ def _replace_candidate(state: ElectionState, key: str, runner: CandidateState) -
 
 def apply_candidate_nominated(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Add a nominated candidate to an election's state."""
-    require(not state.running, PRINTED)
+    require(not state.running, BALLOTS_PRINTED_MESSAGE)
     require(sum(not one.written for one in state.runners.values()) < MAX_CANDIDATES, _("候选人太多了。"))
     unfilled = {post for post, held in state.seated.items() if len(held) < state.seats[post]}
     require(fact["posts"] and unfilled.issuperset(fact["posts"]), _("请选还有名额的职务。"))
@@ -157,7 +157,7 @@ def apply_candidate_nominated(state: ElectionState, fact: Fact, _at: datetime) -
 def apply_candidate_profile_changed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Update a candidate's profile; once the candidate has been voted on, only the note may change."""
     one = state.runners[fact["key"]]
-    require(not state.running, PRINTED)
+    require(not state.running, BALLOTS_PRINTED_MESSAGE)
     voted_on = any(key == fact["key"] for vote in state.decided for _post, key in vote.ballot.lines)
     require(not voted_on or fact["note_only"], _("大家已经照这些话投过票，不能再改。"))
     runners = {key: replace(other, kin=other.kin - {fact["key"]}) for key, other in state.runners.items()}
@@ -183,7 +183,7 @@ def _require_recommendation_order(state: ElectionState, key: str) -> None:
 def apply_candidate_checked(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Mark a candidate as having passed the eligibility check."""
     one = state.runners[fact["key"]]
-    require(not state.running, PRINTED)
+    require(not state.running, BALLOTS_PRINTED_MESSAGE)
     first = _("先由党员和居民推荐，再由上级党委确定候选人。") if state.rules.party else _("先投票提名，再审查。")
     require(not state.recommending, first)
     require(not one.checked and not one.withdrawn, _("这一位已经审查过了，或者已经退出。"))
@@ -195,7 +195,7 @@ def apply_candidate_checked(state: ElectionState, fact: Fact, _at: datetime) -> 
 
 def apply_candidate_check_lapsed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Cancel a candidate's eligibility check because the checker now has a stake in the election."""
-    require(not state.running, PRINTED)
+    require(not state.running, BALLOTS_PRINTED_MESSAGE)
     return _replace_candidate(state, fact["key"], replace(state.runners[fact["key"]], checked=False, lapsed=True))
 
 

@@ -89,7 +89,7 @@ class ClosedTable:
 
 
 @dataclass(frozen=True)
-class Pile:
+class TableGroupTotals:
     """The published totals of one counting table, or of several small tables pooled."""
 
     tables: tuple[int, ...]
@@ -119,7 +119,7 @@ class Vote:
     boxes: Mapping[int, BallotFigures] = field(default_factory=dict)
     tables: Mapping[int, ClosedTable | None] = field(default_factory=dict)
     decided: frozenset[tuple[int, int]] = frozenset()
-    piles: tuple[Pile, ...] = ()
+    piles: tuple[TableGroupTotals, ...] = ()
     known: int = 0
     result: tally.Result | None = None
     faults: tuple[tally.Fault, ...] = ()

@@ -9,7 +9,15 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.apps.election.rules import ballots, rules_text
-from mulin.apps.election.rules.state import BallotFigures, CandidateState, ClosedTable, ElectionState, Fact, Pile, Vote
+from mulin.apps.election.rules.state import (
+    BallotFigures,
+    CandidateState,
+    ClosedTable,
+    ElectionState,
+    Fact,
+    TableGroupTotals,
+    Vote,
+)
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require
 from mulin.engines import tally
@@ -205,7 +213,7 @@ def pool_small_tables(vote: Vote) -> list[tuple[int, ...]]:
     return sorted(tables for _size, tables in piles)
 
 
-def serialize_pile(pile: Pile) -> dict[str, Any]:
+def serialize_table_group_totals(pile: TableGroupTotals) -> dict[str, Any]:
     """Return a group of tables' published totals as an entry stores them."""
     sums = pile.sums
     lines = [[one.post, one.name, one.yes, one.no, one.blank, one.void, one.written] for one in sums.lines]
@@ -218,19 +226,19 @@ def serialize_pile(pile: Pile) -> dict[str, Any]:
     }
 
 
-def _parse_pile(fact: Fact) -> Pile:
+def _parse_table_group_totals(fact: Fact) -> TableGroupTotals:
     try:
         sums = tally.Sums(fact["papers"], fact["void"], fact["posts"], tuple(tally.Line(*one) for one in fact["lines"]))
     except ValueError as error:
         raise Refusal(_("票数加起来对不上。")) from error
-    return Pile(tuple(fact["tables"]), sums)
+    return TableGroupTotals(tuple(fact["tables"]), sums)
 
 
 def apply_result_announced(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Record a vote's published totals and compute the winners from them; no entry stores the winners."""
     vote = get_running_vote(state, "counting")
     require(not describe_result_obstacle(vote), describe_result_obstacle(vote))
-    vote = replace(vote, piles=tuple(map(_parse_pile, fact["piles"])))
+    vote = replace(vote, piles=tuple(map(_parse_table_group_totals, fact["piles"])))
     require(vote.sums.papers == vote.papers.returned, _("票数加起来对不上。"))
     photos = {int(table): sha256 for table, sha256 in fact.get("photos", {}).items()}
     require(vote.on_paper <= photos.keys(), _("在纸上计票的每一桌，都要有签了字的计票单照片。"))

@@ -37,7 +37,7 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
 
 SEATS, TYPED = "election.seats", "election.typed"  # in the session: open seats, and the typist's seat at each table
-DEVICE = "election.device"
+DEVICE_KEY = "election.device"
 TRIES, WINDOW = 30, timedelta(minutes=10)
 SHOWN = 5
 SHELL = offline.OfflineShell(
@@ -53,7 +53,7 @@ def _list_device_seats(request: Request) -> QuerySet[Seat]:
     """Return the counting seats that this device opened and that no other device has taken since."""
     session = request.session
     return Seat.objects.filter(
-        uuid__in=session.get(SEATS, []), device__in=("", session.get(DEVICE, "")), relieved=False
+        uuid__in=session.get(SEATS, []), device__in=("", session.get(DEVICE_KEY, "")), relieved=False
     )
 
 
@@ -88,7 +88,7 @@ def _open_seat_with_code(request: Request, code: str) -> Seat:
     if seat.role in counting.TYPISTS:
         same = roles.get(str(seat.table_id), seat.role) == seat.role
         require(same, _("这台设备已经是这一桌另一位计票人的。两位要各用自己的设备。"))
-    counting.bind_seat_to_device(seat=seat, device=request.session.setdefault(DEVICE, secrets.token_hex(16)))
+    counting.bind_seat_to_device(seat=seat, device=request.session.setdefault(DEVICE_KEY, secrets.token_hex(16)))
     if seat.role in counting.TYPISTS:
         request.session[TYPED] = {**roles, str(seat.table_id): seat.role}
     request.session.cycle_key()

@@ -26,13 +26,13 @@ from mulin.engines import typeset
 from mulin.engines.typeset.rendering import DocumentKind
 
 PrintoutBuilders = dict[str, tuple[DocumentKind, Callable[[ElectionLetterhead], Sequence[typeset.Piece]]]]
-PUBLIC: PrintoutBuilders = {
+PUBLIC_PRINTOUTS: PrintoutBuilders = {
     "day": ("poster", notices.build_election_day_notice),
     "candidates": ("poster", notices.build_candidates_notice),
     "voting": ("poster", notices.build_voting_notice),
     "result": ("poster", notices.build_election_result_notice),
 }
-PRIVATE: PrintoutBuilders = {
+STAFF_PRINTOUTS: PrintoutBuilders = {
     "list": ("list", notices.build_posted_voter_list),
     "rulings": ("record", notices.build_rulings_notice),
     "proxies": ("list", notices.build_proxy_list),
@@ -92,7 +92,7 @@ def _render_election_pdf(request: Request, file: ElectionFile, papers: PrintoutB
 @declare_page_access(everybody=True)
 def download_election_notice(request: Request, number: str, name: str) -> HttpResponse:
     """Return a public election notice, which names no voter, as PDF."""
-    return _render_election_pdf(request, get_election_file_or_404(number, request.viewer), PUBLIC, name)
+    return _render_election_pdf(request, get_election_file_or_404(number, request.viewer), PUBLIC_PRINTOUTS, name)
 
 
 @declare_page_access(verb=RUN_PERMISSION)
@@ -100,7 +100,7 @@ def download_election_printout(request: Request, number: str, name: str) -> Http
     """Return any election printout except the ballots as PDF, for the election's staff."""
     with refusal_as_message(request, messages.WARNING):
         return _render_election_pdf(
-            request, get_election_file_or_404(number, request.viewer, "run"), PUBLIC | PRIVATE, name
+            request, get_election_file_or_404(number, request.viewer, "run"), PUBLIC_PRINTOUTS | STAFF_PRINTOUTS, name
         )
     return redirect("election:keep", number)
 

@@ -50,7 +50,7 @@ def record_committee_ratings(
                 _("%(name)s 的票加起来要在 1 到 %(n)s 之间，请重新清点。") % facts,
             )
             rating = Rating(review=review, person=line.person, name=line.name, fit=fit, fair=fair, unfit=unfit)
-            rating.dismissed = rating.grade == "unfit" and _was_unfit_last_time(review, member)
+            rating.dismissed = rating.grade == "unfit" and _was_rated_unfit_last_time(review, member)
             if rating.dismissed and not confirmed:
                 raise EndsOffice(_("%(name)s 连续两次不称职，记下以后职务终止，不能再改。请再核对票数。") % facts)
             rating.save()
@@ -87,7 +87,7 @@ def _get_or_create_editable_review(held: MeetingTransaction, day: date) -> Revie
     )
 
 
-def _was_unfit_last_time(review: Review, member: ServingMember) -> bool:
+def _was_rated_unfit_last_time(review: Review, member: ServingMember) -> bool:
     earlier = (
         Review.objects.filter(place=review.place).exclude(pk=review.pk).order_by("meeting__starts_at", "pk").last()
     )

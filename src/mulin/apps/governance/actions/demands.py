@@ -64,7 +64,7 @@ def start_meeting_demand(
         )
         demand = Demand.objects.create(thread=thread, place=place, area=area or place, body=body, topic=topic)
         _add_signatures(writer, demand, [person], of_age=of_age, first=True)
-        _recount_and_record(writer, demand, "demand_started")
+        _recount_demand_signatures(writer, demand, "demand_started")
         idempotency.store_form_token_result(key, thread.number)
     return demand
 
@@ -79,7 +79,7 @@ def sign_meeting_demand(
         new = [one for one in dict.fromkeys(people) if one not in there]
         if new:
             _add_signatures(writer, demand, new, of_age=of_age)
-            _recount_and_record(writer, demand, "demand_signed")
+            _recount_demand_signatures(writer, demand, "demand_signed")
     return len(new)
 
 
@@ -90,7 +90,7 @@ def withdraw_demand_signature(*, number: str, person: Person, by: Viewer, now: d
         _require_editable_demand(demand, by, [person])
         gone, _tables = demand.signatures.filter(person=person).delete()
         require(gone, _("名单上没有这一位。"))
-        _recount_and_record(writer, demand, "demand_withdrawn")
+        _recount_demand_signatures(writer, demand, "demand_withdrawn")
         if str(person.uuid) != by.person:
             _notify_about_demand(demand, [person], "您的联名撤回了。不是您的意思，可以再签。", now)
 
@@ -156,7 +156,7 @@ def _add_signatures(
     )
 
 
-def _recount_and_record(writer: RegisterWriter, demand: Demand, verb: str) -> None:
+def _recount_demand_signatures(writer: RegisterWriter, demand: Demand, verb: str) -> None:
     day = to_local_date(writer.now)
     demand.counts = [asdict(one) for one in queries.count_demand_support(demand, day)]
     # A demand that has lost its last signature is closed, and its topic erased.

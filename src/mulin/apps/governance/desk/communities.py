@@ -61,7 +61,7 @@ HEADINGS: dict[str, Heading] = {
 }
 
 
-class RegularRow(NamedTuple):
+class RegularMeetingRow(NamedTuple):
     """One community's recurring statutory meeting, with its last date and next deadline."""
 
     place: Place
@@ -110,7 +110,7 @@ def build_demand_status_cell(row: Demand) -> Cell:
     return Cell(text, style=style)
 
 
-def _build_support_cell(row: Demand) -> Cell:
+def _build_signature_count_cell(row: Demand) -> Cell:
     """Build the cell with a demand's signatures, by the counting method that is closest to its threshold."""
     nearest = min(row.support, key=lambda one: one.missing, default=None)
     if nearest is None:
@@ -122,7 +122,7 @@ def _build_support_cell(row: Demand) -> Cell:
 
 def _build_regular_meetings_listing(places: QuerySet[Place], today: date) -> dict[str, Any]:
     rows = [
-        RegularRow(place, one.procedure.name, one.procedure.every_months, one.last, one.due)
+        RegularMeetingRow(place, one.procedure.name, one.procedure.every_months, one.last, one.due)
         for place, found in queries.list_regular_meetings(places, today)
         for one in found
     ]
@@ -155,7 +155,7 @@ def _build_demands_listing(rows: QuerySet[Demand]) -> dict[str, Any]:
             Column(_("议题"), _build_demand_cell),
             Column(_("编号"), "thread__number", shown=False),
             Column(_("状态"), build_demand_status_cell, sort="state"),
-            Column(_("签名数"), _build_support_cell),
+            Column(_("签名数"), _build_signature_count_cell),
             Column(_("会议类别"), lambda row: row.get_body_display(), sort="body"),
             Column(_("社区"), lambda row: row.place.title, sort="place__path"),
             Column(_("发起日期"), lambda row: to_local_date(row.thread.opened_at), sort="thread__opened_at"),

@@ -32,7 +32,7 @@ from mulin.core.records.attachments import BadFile
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.refusals import Refusal, require
 from mulin.engines import reach
-from mulin.engines.reach.extract import READABLE, detect_format, read_settlements, unpack_extract
+from mulin.engines.reach.extract import READABLE_FORMATS, detect_format, read_settlements, unpack_extract
 
 JOB, SET_RULES_PERMISSION = "nearby.map", "rules.set"
 CREDIT = "© OpenStreetMap contributors"
@@ -70,7 +70,7 @@ def upload_map(
     require_permission_at(by, SET_RULES_PERMISSION, place.path)
     if file.size > MEGABYTES * 2**20:
         raise BadFile(str(TOO_LARGE))
-    if (kind := detect_format(cast("IO[bytes]", file))) not in READABLE:
+    if (kind := detect_format(cast("IO[bytes]", file))) not in READABLE_FORMATS:
         raise BadFile(str(FILE_ERROR_MESSAGES[kind]))
     name = f"OpenStreetMap，{collapse_whitespace(file.name or '')[:120]}"
     row = MapFile(place_path=place.path, name=name, where=where, radius_km=radius_km, credit=CREDIT, added_at=now)

@@ -143,7 +143,7 @@ def parse_facility_form(data: dict[str, Any]) -> FacilityDetails:
     )
 
 
-def _resolve_typed_doors(form: Any, shown: MapPicker) -> str:
+def _resolve_typed_addresses(form: Any, shown: MapPicker) -> str:
     """Replace the addresses typed into a form by map points; return the error message, if any."""
     name = "community" if "community" in form.fields else "place"
     home = form.fields[name].queryset.filter(code=form.data.get(name, "").replace("\x00", "")).first()
@@ -161,7 +161,7 @@ def handle_map_click(request: Request, form: Any, shown: MapPicker | None) -> bo
     if request.method != "POST" or shown is None:
         return False
     form.data = form.data.copy()
-    wrong = _resolve_typed_doors(form, shown) if form.is_bound else ""
+    wrong = _resolve_typed_addresses(form, shown) if form.is_bound else ""
     if not shown.apply_map_input(request.POST):
         if wrong:
             form.errors.pop("points", None)
@@ -177,7 +177,7 @@ def handle_map_click(request: Request, form: Any, shown: MapPicker | None) -> bo
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
-def start_facility(request: Request) -> HttpResponse:
+def show_new_facility_form(request: Request) -> HttpResponse:
     """Show the form for a new facility, with a map to click its position, and save it."""
     viewer, now = request.viewer, timezone.now()
     mine = list_permitted_communities(viewer, MAP_EDIT_PERMISSION)

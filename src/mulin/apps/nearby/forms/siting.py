@@ -10,8 +10,16 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.nearby.rules.paces import OLD, PACES
 from mulin.apps.nearby.rules.points import parse_map_points
-from mulin.apps.nearby.rules.room_plans import LEAST_M2, MAY, MOST_M2, MOST_PEOPLE, ROOMS, WISHES, RoomPlanQuestion
-from mulin.apps.nearby.rules.siting import AIMS, MAX_NEW_SITES, STEPS, TARGET_GROUPS, SitingQuestion
+from mulin.apps.nearby.rules.room_plans import (
+    LEAST_M2,
+    MAY,
+    MOST_M2,
+    MOST_PEOPLE,
+    PRIORITY_LABELS,
+    ROOMS,
+    RoomPlanQuestion,
+)
+from mulin.apps.nearby.rules.siting import MAX_NEW_SITES, OBJECTIVES, STEPS, TARGET_GROUPS, SitingQuestion
 from mulin.core.forms.fields import TokenForm, WholeNumberField, refusal_as_validation_error
 from mulin.core.meetings.models import Meeting
 from mulin.core.places.models import Place
@@ -31,7 +39,9 @@ class StudyForm(TokenForm):
         label=_("服务对象"), choices=[(code, name) for code, (name, _ages) in TARGET_GROUPS.items()]
     )
     pace = forms.ChoiceField(label=_("步速"), choices=list(PACES.items()), initial=OLD)
-    aim = forms.ChoiceField(label=_("优化目标"), choices=list(AIMS.items()), widget=forms.RadioSelect, initial=STEPS)
+    aim = forms.ChoiceField(
+        label=_("优化目标"), choices=list(OBJECTIVES.items()), widget=forms.RadioSelect, initial=STEPS
+    )
     points = forms.CharField(
         label=_("候选位置"),
         required=False,
@@ -87,7 +97,7 @@ class CentreForm(TokenForm):
         self.fields["place"].queryset = places  # type: ignore[attr-defined]
         for code, kind in ROOMS.items():
             self.fields[code] = forms.TypedChoiceField(
-                label=str(kind.name), choices=list(WISHES.items()), coerce=int, initial=MAY
+                label=str(kind.name), choices=list(PRIORITY_LABELS.items()), coerce=int, initial=MAY
             )
 
     @property

@@ -59,7 +59,7 @@ def build_study_context(study: Study, now: datetime, *, everybody: bool) -> dict
         "what": wanted.title if wanted else asked.need,
         "who": rules.TARGET_GROUPS[asked.who][0],
         "pace": PACES[asked.pace],
-        "aim": rules.AIMS[asked.aim],
+        "aim": rules.OBJECTIVES[asked.aim],
         "state": rules.STATES[study.thread.state],
         "found": found,
     }

@@ -50,7 +50,9 @@ def _build_demand_rows(asked: rules.RoomPlanQuestion, found: Mapping[str, Any]) 
     for code, wish in sorted((one for one in asked.wishes if one[1]), key=lambda one: -one[1]):
         wanted = sum(people for room, _slot, people in found["wanted"] if room == code)
         served = sum(people for room, _slot, _area, people in found["open"] if room == code)
-        rows.append({"name": rules.ROOMS[code].name, "wish": rules.WISHES[wish], "wanted": wanted, "served": served})
+        rows.append(
+            {"name": rules.ROOMS[code].name, "wish": rules.PRIORITY_LABELS[wish], "wanted": wanted, "served": served}
+        )
     return rows
 
 

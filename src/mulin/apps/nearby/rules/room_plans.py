@@ -15,7 +15,12 @@ USABLE_AREA_PERCENT = 70  # hundredths of the floor that are rooms; the rest is 
 LEAST_M2, MOST_M2 = 100, 30_000
 MOST_PEOPLE = 1_000_000
 LEFT_OUT, MAY, WANTED, FIRST = 0, 1, 2, 3
-WISHES: dict[int, str | Promise] = {FIRST: _("最想要"), WANTED: _("想要"), MAY: _("可以有"), LEFT_OUT: _("不要")}
+PRIORITY_LABELS: dict[int, str | Promise] = {
+    FIRST: _("最想要"),
+    WANTED: _("想要"),
+    MAY: _("可以有"),
+    LEFT_OUT: _("不要"),
+}
 
 
 @dataclass(frozen=True)

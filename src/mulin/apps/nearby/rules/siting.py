@@ -13,7 +13,7 @@ from mulin.apps.nearby.rules.paces import PACES
 from mulin.core.refusals import require
 
 STEPS, FAR, WITHIN = "steps", "far", "within"
-AIMS: dict[str, str | Promise] = {
+OBJECTIVES: dict[str, str | Promise] = {
     STEPS: _("大家加起来走的路最少"),
     WITHIN: _("十分钟走得到的人最多"),
     FAR: _("住得最远的人也不太远"),
@@ -76,7 +76,7 @@ def parse_siting_question(plain: dict[str, Any]) -> SitingQuestion:
 def require_valid_siting_question(asked: SitingQuestion) -> None:
     """Refuse a siting question with unknown options or contradictory constraints."""
     require(
-        asked.aim in AIMS and asked.who in TARGET_GROUPS and asked.pace in PACES,
+        asked.aim in OBJECTIVES and asked.who in TARGET_GROUPS and asked.pace in PACES,
         _("请选为了谁、按谁的脚步、要怎样算好。"),
     )
     require(1 <= asked.count <= MAX_NEW_SITES, _("一次可以放一处到五处。"))

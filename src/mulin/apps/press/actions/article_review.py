@@ -35,7 +35,7 @@ def submit_article_for_review(*, uuid: UUID, by: Viewer, now: datetime) -> Artic
     return article
 
 
-def list_authors(article: Article) -> set[str]:
+def list_article_authors(article: Article) -> set[str]:
     """Return everybody who wrote an article's text, added a photo or changed a photo's description."""
     return {
         *article.revisions.values_list("by", flat=True),
@@ -53,7 +53,7 @@ def publish_urgent_notice(*, uuid: UUID, by: Viewer, now: datetime) -> Article:
     """Publish an urgent notice before its review."""
     with write_to_register(by=by, now=now) as writer:
         article = lock_article(uuid, by)
-        authors = list_authors(article) | {by.ref}
+        authors = list_article_authors(article) | {by.ref}
         require(article.kind == Kind.NOTICE, _("只有紧急公告可以先发布、后审核。"))
         require(not article.expire_at or article.expire_at > now, _("这篇文章到期的日子比发布还早。请先改日子。"))
         returned = article.reviews.filter(revision=article.version, verdict=Review.Verdict.RETURNED)
@@ -99,7 +99,7 @@ def approve_article(*, uuid: UUID, by: Viewer, now: datetime, on: datetime | Non
     """Approve an article for publication now or at a later time; its authors may not approve it."""
     with write_to_register(by=by, now=now) as writer:
         article = lock_article(uuid, by, PUBLISH)
-        if by.ref in list_authors(article):
+        if by.ref in list_article_authors(article):
             raise Refusal(_("这篇文章您参与过撰写，要请同事审核发布。"))
         if article.kind == Kind.PRAISE and by.person:
             hers = Praise.objects.filter(article=article, person__uuid=by.person)

@@ -24,7 +24,7 @@ from mulin.apps.press.models import Photo
 from mulin.apps.press.models.issues import Issue, Page, Slot
 from mulin.apps.press.queries import issues as queries
 from mulin.apps.press.rules import issue_composition, permits
-from mulin.apps.press.rules.issue_composition import PAGES, ComposedPiece, PieceEdit
+from mulin.apps.press.rules.issue_composition import PAGE_COUNTS, ComposedPiece, PieceEdit
 from mulin.core import gate, jobs
 from mulin.core.gate import Viewer
 from mulin.core.jobs.kinds import Text
@@ -47,7 +47,10 @@ from mulin.engines.typeset.newspaper import (
 
 PUBLISH, JOB = "press.publish", "press.layout"
 FIRST_ISSUE_PERIOD = timedelta(days=92)  # what the first issue looks back on
-NAME, MOTTO = "睦邻之声", "大家的事，大家说，大家办，大家评"  # of the first issue, until an editor says otherwise
+DEFAULT_NAME, DEFAULT_MOTTO = (
+    "睦邻之声",
+    "大家的事，大家说，大家办，大家评",
+)  # of the first issue, until an editor says otherwise
 PIECES_PER_PAGE = 10  # pieces tried for each page; the lightest beyond that are not
 PPI, QUALITY = 110, 82
 
@@ -72,7 +75,7 @@ def create_issue(
 ) -> Issue:
     """Create a place's next newspaper issue, offering the news since the last layout (or `since`)."""
     require_permission_at(by, PUBLISH, place.path)
-    require(shape.pages in (0, *PAGES), _("报纸是 1 版、2 版、4 版或 8 版。"))
+    require(shape.pages in (0, *PAGE_COUNTS), _("报纸是 1 版、2 版、4 版或 8 版。"))
     with transaction.atomic():
         earlier = idempotency.claim_form_token(key, now=now)
         if earlier is not None:
@@ -161,11 +164,12 @@ def update_issue_slot(
         require(edit.page is None or 1 <= edit.page <= issue.most_pages, _("这一期没有这一版。"))
         require(edit.weight is None or 1 <= edit.weight <= issue_composition.LEAD_WEIGHT, _("分量是 1 到 10。"))
         require(
-            len(edit.title) <= issue_composition.TITLE,
-            _("改写的标题最多 %(n)s 个字。") % {"n": issue_composition.TITLE},
+            len(edit.title) <= issue_composition.MAX_TITLE_LENGTH,
+            _("改写的标题最多 %(n)s 个字。") % {"n": issue_composition.MAX_TITLE_LENGTH},
         )
         require(
-            len(edit.deck) <= issue_composition.DECK, _("改写的副题最多 %(n)s 个字。") % {"n": issue_composition.DECK}
+            len(edit.deck) <= issue_composition.MAX_DECK_LENGTH,
+            _("改写的副题最多 %(n)s 个字。") % {"n": issue_composition.MAX_DECK_LENGTH},
         )
         if edit.text != row.text:
             row.written_by = by.ref if edit.text else ""
@@ -180,7 +184,7 @@ def update_issue_slot(
 
 def update_issue_settings(*, uuid: UUID, shape: IssueSettings, by: Viewer, now: datetime, site: str = "") -> Issue:
     """Save an issue's settings and queue a new layout, which also picks up the latest news."""
-    require(shape.pages in (0, *PAGES), _("报纸是 1 版、2 版、4 版或 8 版。"))
+    require(shape.pages in (0, *PAGE_COUNTS), _("报纸是 1 版、2 版、4 版或 8 版。"))
     with transaction.atomic():
         issue = _lock_unprinted_issue(uuid, by)
         for name, value in asdict(shape).items():
@@ -218,7 +222,7 @@ def _fit_pieces_on_pages(issue: Issue, pieces: list[ComposedPiece], now: datetim
     standing = {story.key for story in stories}
     layout = fit_to_fewest_pages(
         stories,
-        (issue.pages,) if issue.pages else PAGES,
+        (issue.pages,) if issue.pages else PAGE_COUNTS,
         pins={key: page for key, page in pins.items() if key in standing},
         seed=issue.seed,
         node_budget=issue.node_budget,

@@ -57,7 +57,7 @@ def _record_photo_consent(person: Person, photo: Photo, by: Viewer, now: datetim
         record_consent(person=person, purpose=Purpose.PHOTO, subject=number, wording=wording[:300], by=by, now=now)
 
 
-def _require_people_named(people: str, shown: Sequence[Person]) -> None:
+def _require_pictured_people_named(people: str, shown: Sequence[Person]) -> None:
     if shown and people != Photo.People.AGREED:
         raise Refusal(_("照片上有认得出的人，要他们都同意才能用。"))
     require(shown or people == Photo.People.NOBODY, _("请写明认得出的是哪几位，他们以后才能收回同意。"))
@@ -74,7 +74,7 @@ def record_people_on_photo(
 ) -> Photo:
     """Record who is on a photo that a newspaper piece took from its matter; earlier names are kept."""
     gate.require_permission(by, PUBLISH, issue)
-    _require_people_named(people, shown)
+    _require_pictured_people_named(people, shown)
     taken = [piece.photo.file for piece in issue.pieces if piece.key == key and piece.photo]
     with transaction.atomic():
         file = Attachment.objects.select_for_update().filter(uuid__in=taken).exclude(role="article").first()
@@ -98,7 +98,7 @@ def add_article_photo(*, uuid: UUID, data: bytes, taken: PhotoDetails, by: Viewe
     alt, credit = " ".join(taken.alt.split()), " ".join(taken.credit.split())
     if not alt or not credit:
         raise Refusal(str(ALT_AND_CREDIT_REQUIRED))
-    _require_people_named(taken.people, taken.shown)
+    _require_pictured_people_named(taken.people, taken.shown)
     with write_to_register(by=by, now=now) as writer:
         article = lock_article(uuid, by)
         if article.state == State.PUBLISHED:

@@ -117,7 +117,7 @@ def _build_article_actions(request: Request, row: Article) -> dict[str, Action]:
     viewer, state = request.viewer, row.state
     how: dict[str, Any] = {"uuid": row.uuid, "by": viewer, "now": timezone.now()}
     publishes = viewer.can(PUBLISH, row.place_path)
-    reviews = publishes and state == State.REVIEW and viewer.ref not in article_review.list_authors(row)
+    reviews = publishes and state == State.REVIEW and viewer.ref not in article_review.list_article_authors(row)
 
     def approve_and_report(form: PublishForm) -> None:
         published = article_review.approve_article(**form.cleaned_data, **how).state == State.PUBLISHED

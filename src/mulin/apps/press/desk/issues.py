@@ -118,7 +118,10 @@ def start_newspaper_issue(request: Request) -> HttpResponse:
     """Show the form for the next newspaper issue, then create the issue and queue its layout."""
     viewer, now = request.viewer, timezone.now()
     last = queries.list_editable_issues(viewer).first()
-    usual = {"name": last.name if last else actions.NAME, "motto": last.motto if last else actions.MOTTO}
+    usual = {
+        "name": last.name if last else actions.DEFAULT_NAME,
+        "motto": last.motto if last else actions.DEFAULT_MOTTO,
+    }
 
     def create_and_lay_out_issue(form: NewIssueForm) -> str:
         said = form.cleaned_data

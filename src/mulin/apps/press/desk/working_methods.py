@@ -118,7 +118,7 @@ def list_staff_methods(request: Request) -> HttpResponse:
 
 
 @declare_page_access(verb=WRITE, post=True)
-def start_method(request: Request) -> HttpResponse:
+def start_working_method(request: Request) -> HttpResponse:
     """Show the form for a new working method and save it as a draft."""
 
     def save_new_method(form: NewMethodForm) -> str:

@@ -11,7 +11,7 @@ from mulin.apps.press.actions.issues import IssueSettings
 from mulin.apps.press.forms.articles import PhotoForm
 from mulin.apps.press.models import Photo
 from mulin.apps.press.models.issues import Slot
-from mulin.apps.press.rules.issue_composition import LEAD_WEIGHT, PAGES, PieceEdit
+from mulin.apps.press.rules.issue_composition import LEAD_WEIGHT, PAGE_COUNTS, PieceEdit
 from mulin.core.forms.fields import DayField, TokenField
 from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
@@ -28,7 +28,7 @@ class IssueSettingsForm(forms.Form):
     pages = forms.TypedChoiceField(
         label=_("版数"),
         coerce=int,
-        choices=[(0, _("看稿子有多少")), *((pages, _("%(n)s 版") % {"n": pages}) for pages in PAGES)],
+        choices=[(0, _("看稿子有多少")), *((pages, _("%(n)s 版") % {"n": pages}) for pages in PAGE_COUNTS)],
         initial=0,
     )
     leaflet = forms.BooleanField(label=_("有许可也不用，这一期印成宣传资料"), required=False)

@@ -8,7 +8,7 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.press.rules.working_method_file import MAX_FILE_BYTES
-from mulin.apps.press.rules.working_methods import PARTS, STEP, STEPS, MethodCard
+from mulin.apps.press.rules.working_methods import MAX_STEP_LENGTH, MAX_STEPS, PARTS, MethodCard
 from mulin.core.forms.fields import TokenField
 from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
@@ -37,7 +37,7 @@ class MethodForm(forms.Form):
     steps = forms.CharField(
         label=_("怎么做"),
         help_text=_("一行写一步，写到别人照着就能做"),
-        max_length=(STEP + 2) * STEPS,
+        max_length=(MAX_STEP_LENGTH + 2) * MAX_STEPS,
         widget=forms.Textarea(attrs={"rows": 7}),
     )
     people = _build_textarea_field("people", 2)

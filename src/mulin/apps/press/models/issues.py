@@ -8,7 +8,7 @@ import uuid
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.press.rules.issue_composition import PAGES, ComposedPiece, PieceEdit, load_pieces
+from mulin.apps.press.rules.issue_composition import PAGE_COUNTS, ComposedPiece, PieceEdit, load_pieces
 
 
 class Issue(models.Model):
@@ -83,7 +83,7 @@ class Issue(models.Model):
     @property
     def most_pages(self) -> int:
         """Return the largest number of pages the issue may have."""
-        return self.pages or max(PAGES)
+        return self.pages or max(PAGE_COUNTS)
 
     @property
     def fresh(self) -> bool:

@@ -24,9 +24,9 @@ SECTION_MIN_WEIGHT, QR_CODE_WEIGHT, LEAD_WEIGHT = (
     10,
 )  # the first piece of the paper; from this weight on, and where it must be, a QR code
 CHECK_CODE_KEY = "heads"  # key of the piece that carries the check code
-CAPTION = 120
-PAGES = (1, 2, 4, 8)
-TITLE, DECK, BYLINE = 120, 120, 60
+MAX_CAPTION_LENGTH = 120
+PAGE_COUNTS = (1, 2, 4, 8)
+MAX_TITLE_LENGTH, MAX_DECK_LENGTH, MAX_BYLINE_LENGTH = 120, 120, 60
 
 
 @dataclass(frozen=True)
@@ -99,7 +99,11 @@ def format_photo_caption(text: str, names: str) -> str:
     '灯亮了（照片上：王桂芳、李志强）'
     """
     named = f"（照片上：{names}）" if names else ""
-    return text[: CAPTION - len(named)] + named if len(named) <= CAPTION else named[: CAPTION - 2] + "…）"
+    return (
+        text[: MAX_CAPTION_LENGTH - len(named)] + named
+        if len(named) <= MAX_CAPTION_LENGTH
+        else named[: MAX_CAPTION_LENGTH - 2] + "…）"
+    )
 
 
 def apply_piece_edit(
@@ -109,9 +113,9 @@ def apply_piece_edit(
     return ComposedPiece(
         key=piece.key,
         section=piece.section,
-        title=(edit.title or piece.title)[:TITLE],
-        deck=(edit.deck or piece.deck)[:DECK],
-        byline=byline[:BYLINE],
+        title=(edit.title or piece.title)[:MAX_TITLE_LENGTH],
+        deck=(edit.deck or piece.deck)[:MAX_DECK_LENGTH],
+        byline=byline[:MAX_BYLINE_LENGTH],
         text=split_paragraphs(edit.text) or piece.text,
         weight=edit.weight or piece.weight,
         must=edit.must or piece.must,

@@ -13,7 +13,7 @@ from uuid import UUID
 from django.utils.translation import gettext as _
 
 from mulin import canon
-from mulin.apps.press.rules.working_methods import FIGURES, MethodCard, list_card_errors, parse_method_card
+from mulin.apps.press.rules.working_methods import MAX_FIGURES, MethodCard, list_card_errors, parse_method_card
 from mulin.core.refusals import Refusal, require
 
 FORMAT, VERSION = "mulin.method", 1
@@ -126,7 +126,7 @@ def _list_row_errors(row: Any) -> Iterator[str]:
         yield _("没有写是哪里的。")
     copied = row.get("copied")
     for card in [row.get("card")] + ([copied] if copied is not None else []):
-        yield from list_card_errors(parse_method_card(card)) if _is_card(card) else [_("缺了几栏。")]
+        yield from list_card_errors(parse_method_card(card)) if _is_method_card(card) else [_("缺了几栏。")]
     if not _is_figure_list(row.get("figures")):
         yield _("数字看不懂。")
 
@@ -138,7 +138,7 @@ def _is_uuid(text: str) -> bool:
         return False
 
 
-def _is_card(card: Any) -> bool:
+def _is_method_card(card: Any) -> bool:
     return (
         isinstance(card, Mapping)
         and all(isinstance(card.get(name), str) for name in _TEXTS)
@@ -154,7 +154,7 @@ def _is_figure_list(figures: Any) -> bool:
     names = {"key", "name", "value", "day"}
     return (
         isinstance(figures, list)
-        and len(figures) <= FIGURES
+        and len(figures) <= MAX_FIGURES
         and all(isinstance(one, dict) and set(one) == names and _is_string_list(list(one.values())) for one in figures)
         and all(len(text) <= MAX_NAME_LENGTH for one in figures for text in one.values())
         and all(_is_iso_date(one["day"]) for one in figures)

@@ -29,7 +29,7 @@ PARTS: dict[str, tuple[str | Promise, int]] = {  # what it is called, and its lo
     "why": (gettext_lazy("为什么改"), 600),
 }
 REQUIRED_PARTS = ("title", "problem", "people", "cost", "result")
-STEP, STEPS, FIGURES = 200, 12, 6  # the longest step, how many steps, how many figures
+MAX_STEP_LENGTH, MAX_STEPS, MAX_FIGURES = 200, 12, 6  # the longest step, how many steps, how many figures
 
 
 @dataclass(frozen=True)
@@ -72,15 +72,15 @@ def list_card_errors(card: MethodCard) -> Iterator[str]:
             yield _("“%(part)s”还空着。") % {"part": title}
         if len(text) > longest:
             yield _("“%(part)s”太长了，最多 %(most)s 个字。") % {"part": title, "most": longest}
-    if not 1 <= len(card.steps) <= STEPS:
-        yield _("步骤要有 1 到 %(most)s 步。") % {"most": STEPS}
+    if not 1 <= len(card.steps) <= MAX_STEPS:
+        yield _("步骤要有 1 到 %(most)s 步。") % {"most": MAX_STEPS}
     for number, step_ in enumerate(card.steps, 1):
         if not step_.strip():
             yield _("第 %(n)s 步是空的。") % {"n": number}
-        if len(step_) > STEP:
-            yield _("第 %(n)s 步太长了，最多 %(most)s 个字。") % {"n": number, "most": STEP}
-    if len(card.figures) > FIGURES or len(set(card.figures)) < len(card.figures):
-        yield _("数字最多选 %(most)s 个，每个一次。") % {"most": FIGURES}
+        if len(step_) > MAX_STEP_LENGTH:
+            yield _("第 %(n)s 步太长了，最多 %(most)s 个字。") % {"n": number, "most": MAX_STEP_LENGTH}
+    if len(card.figures) > MAX_FIGURES or len(set(card.figures)) < len(card.figures):
+        yield _("数字最多选 %(most)s 个，每个一次。") % {"most": MAX_FIGURES}
 
 
 def require_valid_card(card: MethodCard) -> None:

@@ -22,10 +22,10 @@ from mulin.core.places.models import Kind, Place
 from mulin.engines.text import Gazetteer, Message, topics
 from mulin.engines.text import Topic as TopicCluster
 
-NAME = "voice.topics"
+JOB_NAME = "voice.topics"
 MIN_PEOPLE = 3  # people
 MAX_TOPICS = 30  # topics
-SPAN = timedelta(days=365)
+CLUSTERED_PERIOD = timedelta(days=365)
 _NAMED = (Kind.COMMUNITY, Kind.VILLAGE, Kind.COMPOUND)
 
 
@@ -57,7 +57,7 @@ def compute_common_place_path(paths: Sequence[str]) -> str:
 
 def cluster_recent_voices(now: datetime) -> tuple[list[TopicCluster], list[Voice], dict[str, str]]:
     """Cluster the last year's voices into topics; return the clusters, the voices and place names by path."""
-    rows = Voice.objects.filter(heard_at__gte=now - SPAN, words__shredded_at=None)
+    rows = Voice.objects.filter(heard_at__gte=now - CLUSTERED_PERIOD, words__shredded_at=None)
     rows = rows.exclude(state__in=Voice.GONE).select_related("words").order_by("pk")
     voices = [voice for voice in rows.iterator() if not voice.only_aloud]
     called = dict(Place.objects.filter(kind__in=_NAMED).values_list("path", "name"))
@@ -102,4 +102,4 @@ def _get_job_result_link(job: Job) -> tuple[str, Text]:  # noqa: ARG001
 
 def register_topics_job() -> None:
     tells = {"topics": _("热点问题数"), "voices": _("分析的诉求数")}
-    jobs.register(NAME, rebuild_hot_topics, title=_("分析热点问题"), tells=tells, leads_to=_get_job_result_link)
+    jobs.register(JOB_NAME, rebuild_hot_topics, title=_("分析热点问题"), tells=tells, leads_to=_get_job_result_link)

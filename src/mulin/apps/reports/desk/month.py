@@ -177,14 +177,14 @@ def show_month_report(request: Request, text: str) -> HttpResponse:
 def list_month_figure_rows(request: Request, text: str, what: str) -> HttpResponse:
     """List the rows counted by one figure of the monthly report."""
     one, place, _places = parse_report_scope(request, text)
-    if what not in figures.KINDS:
+    if what not in figures.FIGURE_TYPES:
         raise Http404
     key, now = request.GET.get("key", "")[:40].replace("\x00", ""), timezone.now()
     found = figures.list_counted_rows(what, one, key, now=now)
     if found.model is Voice:  # a petition is hidden from whoever stands aside from it
         found = gate.filter_visible(found, request.viewer, "list")
     kind = ROW_KINDS[found.model]
-    by = figures.KINDS[what].by
+    by = figures.FIGURE_TYPES[what].by
     listing = Listing(
         title=get_figure_label(what, one, now),
         subtitle=""
@@ -211,7 +211,9 @@ def download_month_docx(request: Request, text: str) -> HttpResponse:
     found, place = _build_requested_report(request, text)
     site = request.build_absolute_uri("/").rstrip("/")
     return _build_download_response(
-        month_docx.render_month_report_docx(found, where=place.title, site=site), month_docx.KIND, f"month-{text}.docx"
+        month_docx.render_month_report_docx(found, where=place.title, site=site),
+        month_docx.DOCX_CONTENT_TYPE,
+        f"month-{text}.docx",
     )
 
 

@@ -28,8 +28,8 @@ def list_hot_topics(request: Request) -> HttpResponse:
     viewer, now = request.viewer, timezone.now()
 
     def enqueue_topics_rebuild(_form: object) -> str:
-        key = f"{topics.NAME}:{now:%Y-%m-%dT%H:%M}"  # asked twice in a minute it is one job
-        job = jobs.enqueue_job(topics.NAME, by=viewer, now=now, key=f"{key}:{viewer.ref}")
+        key = f"{topics.JOB_NAME}:{now:%Y-%m-%dT%H:%M}"  # asked twice in a minute it is one job
+        job = jobs.enqueue_job(topics.JOB_NAME, by=viewer, now=now, key=f"{key}:{viewer.ref}")
         return reverse("jobs:progress", args=[job.uuid])
 
     note = _("系统每晚分析近一年的诉求，至少 %(n)s 人反映同一件事才算热点。热度按人数计，越近越高；不对外公开。")

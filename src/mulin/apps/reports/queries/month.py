@@ -15,7 +15,7 @@ from django.db.models.expressions import Combinable
 
 from mulin.apps.voice.models import Channel, Commitment, Matter, Round, Voice
 from mulin.apps.voice.queries import as_of
-from mulin.apps.voice.queries.cached_counts import cache_count, select_community_path
+from mulin.apps.voice.queries.cached_counts import get_cached_count, select_community_path
 from mulin.apps.voice.rules.matter import LIVE
 from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.state import RoundResult
@@ -71,11 +71,11 @@ def _build_ended_rounds_query(*results: str) -> Callable[[Month, datetime], Quer
 def _list_overdue_matters(month: Month, now: datetime) -> QuerySet[Matter]:
     """Return the matters overdue now or, for a past month, overdue at its end."""
     if month.end <= now:
-        return Matter.objects.filter(thread__in=[*as_of.find_overdue_at(month.end)])
+        return Matter.objects.filter(thread__in=[*as_of.find_overdue_matters_at(month.end)])
     return Matter.objects.filter(phase__in=[*LIVE], due_at__lte=now)
 
 
-KINDS = {
+FIGURE_TYPES = {
     "heard": FigureType(_list_month_voices, "heard_in", "channel", "heard_at"),
     "about": FigureType(
         lambda m, now: _list_month_voices(m, now).filter(
@@ -156,7 +156,7 @@ def _list_rows_in_place(kind: FigureType, month: Month, now: datetime) -> QueryS
 
 def list_counted_rows(what: str, month: Month, key: str, *, now: datetime) -> QuerySet[Any]:
     """Return the rows that a monthly figure counts, newest first; overdue matters come longest overdue first."""
-    kind = KINDS[what]
+    kind = FIGURE_TYPES[what]
     found = _list_rows_in_place(kind, month, now)
     if key and kind.by:
         found = found.annotate(key=kind.build_breakdown_key(month)).filter(key=key)
@@ -189,7 +189,9 @@ class MonthFigures:
 
 def get_month_figures(month: Month, *wanted: str, now: datetime) -> MonthFigures:
     """Return the wanted figures of a month, or all, counted in one query at most once a minute."""
-    return cache_count(lambda: count_month_figures([month], wanted or tuple(KINDS), now)[0], month, wanted, now=now)
+    return get_cached_count(
+        lambda: count_month_figures([month], wanted or tuple(FIGURE_TYPES), now)[0], month, wanted, now=now
+    )
 
 
 def count_month_figures(months: Sequence[Month], wanted: Iterable[str], now: datetime) -> list[MonthFigures]:
@@ -200,7 +202,7 @@ def count_month_figures(months: Sequence[Month], wanted: Iterable[str], now: dat
 
     parts = []
     for what in wanted:
-        kind = KINDS[what]
+        kind = FIGURE_TYPES[what]
         for month in months:
             named = {
                 "of_month": Value(month.number),

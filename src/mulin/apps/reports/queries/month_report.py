@@ -21,7 +21,7 @@ from mulin.apps.reports.queries.topics import annotate_public_title
 from mulin.apps.reports.rules.month import SECTIONS
 from mulin.apps.voice.models import Channel, Matter
 from mulin.apps.voice.queries import as_of, categories, rates, reminders
-from mulin.apps.voice.queries.cached_counts import cache_count
+from mulin.apps.voice.queries.cached_counts import get_cached_count
 from mulin.apps.voice.queries.rates import RateScope, RateSet
 from mulin.apps.voice.rules.month import Month
 from mulin.core import gate
@@ -259,8 +259,8 @@ def _count_figures_and_rates(asked: Month, now: datetime) -> tuple[list[MonthFig
     """Return the figures and rates of a month and its comparison months, and its decided agenda items."""
     months = [asked, *asked.compared]
     narrows = [RateScope((one.number,), place=one.place, until=one.end if one.end <= now else None) for one in months]
-    as_of.find_overdue_at_each([one.end for one in months if one.end <= now])  # else each month asks for itself
-    counted = month.count_month_figures(months, month.KINDS, now)
+    as_of.find_overdue_matters_at_each([one.end for one in months if one.end <= now])  # else each month asks for itself
+    counted = month.count_month_figures(months, month.FIGURE_TYPES, now)
     decided = month.list_counted_rows("decided", asked, "", now=now).select_related("meeting__thread")
     return (
         counted,
@@ -272,7 +272,9 @@ def _count_figures_and_rates(asked: Month, now: datetime) -> tuple[list[MonthFig
 def build_month_report(asked: Month, places: list[Place], viewer: Viewer, *, now: datetime) -> MonthReport:
     """Build the monthly report in a fixed number of queries."""
     with register_queries.pin_register_head(register_queries.get_register_head()):
-        counted, three, decided = cache_count(lambda: _count_figures_and_rates(asked, now), "report", asked, now=now)
+        counted, three, decided = get_cached_count(
+            lambda: _count_figures_and_rates(asked, now), "report", asked, now=now
+        )
         late = _list_overdue_with_follow_up(asked, now)
         lines = _build_section_lines(counted, asked, now)
     notes = {row.section: row for row in MonthNote.objects.filter(month=asked.number, place_path=asked.place)}

@@ -13,7 +13,7 @@ from mulin.apps.reports.queries.figures import ON_TIME, FigureQuery, build_overv
 from mulin.apps.reports.queries.month import match_voices_in_month
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import rates
-from mulin.apps.voice.queries.cached_counts import cache_count, select_community_path
+from mulin.apps.voice.queries.cached_counts import get_cached_count, select_community_path
 from mulin.apps.voice.queries.matters import build_state_condition, compute_week_end
 from mulin.apps.voice.rules.matter import LIVE
 from mulin.apps.voice.rules.month import Month
@@ -212,4 +212,6 @@ class _OverviewCounter:
 def compute_overview(viewer: Viewer, *, place: str = "", span: int, now: datetime) -> Overview:
     """Count the overview of one community, or all the viewer oversees; cached for a minute if nothing changes."""
     seen = place or sorted(grant.path for grant in viewer.grants if grant.verb == OFFICE)
-    return cache_count(lambda: _OverviewCounter(viewer, place, span, now).count_all(), "overview", seen, span, now=now)
+    return get_cached_count(
+        lambda: _OverviewCounter(viewer, place, span, now).count_all(), "overview", seen, span, now=now
+    )

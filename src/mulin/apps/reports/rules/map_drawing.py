@@ -188,7 +188,7 @@ def _lay_out_area(one: MapCommunity, ring: Sequence[Spot], taken: Sequence[Box],
     )
 
 
-def _place_mark(number: int, box: Box, taken: list[Box], height: int) -> TopicMark:
+def _position_topic_mark(number: int, box: Box, taken: list[Box], height: int) -> TopicMark:
     """Place a mark beside its community's name, where it overlaps the fewest names and other marks."""
     half = RADIUS + 2
     cx, cy = (box[0] + box[2]) // 2, (box[1] + box[3]) // 2
@@ -222,5 +222,5 @@ def lay_out_community_map(shown: Sequence[MapCommunity], marks: Sequence[tuple[i
     for number, path in marks:
         home = next((area for area in areas if path.startswith(area.path)), None)
         if home is not None:
-            found.append(_place_mark(number, home.box, taken, height))
+            found.append(_position_topic_mark(number, home.box, taken, height))
     return MapLayout(areas, found, height)

@@ -20,7 +20,7 @@ from mulin.apps.reports.rules.map_drawing import (
 WIDTH, HEIGHT, EDGE = 500, 296, 12
 LETTER, LINE = 14, 16
 E7 = 10_000_000
-NARROWEST = 0.002  # degrees, about 200 m: a single building is not blown up to fill the map
+MIN_MAP_SPAN = 0.002  # degrees, about 200 m: a single building is not blown up to fill the map
 Point = tuple[float, float]  # longitude and latitude
 
 
@@ -88,7 +88,7 @@ class Projection:
         self.lon, self.lat = (min(lons) + max(lons)) / 2, (min(lats) + max(lats)) / 2
         self.shrink = cos(radians(self.lat))
         across, down = (max(lons) - min(lons)) * self.shrink, max(lats) - min(lats)
-        self.scale = min((WIDTH - 2 * EDGE) / max(across, NARROWEST), (HEIGHT - 2 * EDGE) / max(down, NARROWEST))
+        self.scale = min((WIDTH - 2 * EDGE) / max(across, MIN_MAP_SPAN), (HEIGHT - 2 * EDGE) / max(down, MIN_MAP_SPAN))
 
     def __call__(self, point: Point) -> Spot:
         """Return the drawing coordinates of a geographic point."""

@@ -34,7 +34,7 @@ def _describe_hand_over_days(loan: Loan) -> str:
     return f"照开门的日子，请{format_chinese_date(loan.fetch_on)}来拿，{format_chinese_date(loan.due_on)}还。"
 
 
-def _build_change(loan: Loan, remark: str) -> DateChange | None:
+def _build_reservation_date_change(loan: Loan, remark: str) -> DateChange | None:
     if loan.starts_at is None:
         return None
     key, slot = loan.uuid.hex[:12], Slot(loan.starts_at, loan.ends_at, loan.station.facility.name)
@@ -55,7 +55,7 @@ def notify_reserved_days(
     rows = Loan.objects.filter(changed, series=loan.series, ends_at__gt=now).select_related("station__facility")
     with override("zh-hans"):
         subject = AppointmentSubject(about, STYLE, str(loan.item), reverse("sharing:mine"))
-        changes = [_build_change(row, PARTLY if partly else "") for row in rows.order_by("starts_at")]
+        changes = [_build_reservation_date_change(row, PARTLY if partly else "") for row in rows.order_by("starts_at")]
     notices = [
         one
         for change in changes

@@ -34,7 +34,7 @@ from mulin.core.refusals import Refusal, require
 
 State = Loan.State
 DAY = timedelta(days=1)
-SAME_MOMENT = timedelta(seconds=5)  # what went out so lately was not brought back: two reached for it
+SIMULTANEOUS_SCAN_WINDOW = timedelta(seconds=5)  # what went out so lately was not brought back: two reached for it
 
 
 @dataclass
@@ -134,7 +134,7 @@ def lend_copy(
         if out and out.person_id == person.pk and not _find_due_reservation(copy.item, person, live, now):
             against = _try_renewal(out, now, anyway=anyway)
             return LendResult(None if against else out, again=True, against=against)
-        if out and out.person_id != person.pk and out.out_at and now - out.out_at < SAME_MOMENT:
+        if out and out.person_id != person.pk and out.out_at and now - out.out_at < SIMULTANEOUS_SCAN_WINDOW:
             return _handle_simultaneous_scan(copy.item, person, station, live, now)
         if out:
             _end_loan(out, now)

@@ -28,7 +28,7 @@ DUE = "sharing.due"
 BOOK_NOTICE, SECOND_REMINDER_AFTER = timedelta(days=3), timedelta(days=14)
 LONGEST_BREAK = timedelta(days=14)  # of holidays with the weekends around them
 JOINS = ("item", "person", "station__facility")
-BY_THE_DAY = Q(item__kind__in=(ItemKind.TOOL, ItemKind.VEHICLE), state__in=(State.ASKED, State.READY))
+DAILY_RESERVATIONS = Q(item__kind__in=(ItemKind.TOOL, ItemKind.VEHICLE), state__in=(State.ASKED, State.READY))
 
 
 def _format_reminder_reference(loan: Loan) -> str:
@@ -94,7 +94,7 @@ def _queue_reminders(loans: Sequence[Loan], now: datetime) -> None:
     groups, notes = _group_by_reminder(_list_reminded_loans(loan.person_id for loan in loans)), []
     for key, (first, *_more) in _group_by_reminder(loans).items():
         if first.person and key in groups:
-            delivery_records.lapse_waiting(_list_unsent_reminders(first), now)
+            delivery_records.expire_pending_notifications(_list_unsent_reminders(first), now)
             wording, link = _build_reminder_wording(groups[key], to_local_date(now)), reverse("sharing:mine")
             late = first.due_on < to_local_date(now)
             until = None if late else end_of_day(first.due_on)
@@ -115,7 +115,7 @@ def withdraw_loan_reminder(loan: Loan, now: datetime) -> None:
             .exclude(pk=loan.pk)
         )
         if not others.exists():
-            delivery_records.lapse_waiting(_list_unsent_reminders(loan), now)
+            delivery_records.expire_pending_notifications(_list_unsent_reminders(loan), now)
 
 
 def delete_loan_reminders(loans: Sequence[Loan]) -> None:
@@ -160,13 +160,13 @@ def _list_loans_on_closed_days(today: date, open_days: OpenDays) -> list[Loan]:
     kept = Q(state=State.READY, item__kind=ItemKind.BOOK, untold=False, to_door=False)
     # A day that has just passed counts too: the hours may have been put right only afterwards.
     rows = Loan.objects.filter(
-        Q(state=State.OUT) | kept | BY_THE_DAY, state__in=OPEN_STATES, due_on__gte=today - LONGEST_BREAK
+        Q(state=State.OUT) | kept | DAILY_RESERVATIONS, state__in=OPEN_STATES, due_on__gte=today - LONGEST_BREAK
     )
     days = list(rows.values_list("station", "due_on", "fetch_on").distinct())
     if not days:
         return []
     places = {one.pk: one.facility for one in Station.objects.select_related("facility")}
-    shut = BY_THE_DAY & Q(fetch_on=None)
+    shut = DAILY_RESERVATIONS & Q(fetch_on=None)
     for station, one in {(station, one) for station, *both in days for one in both if one}:
         if (
             not open_days.is_open_on(places[station], one)
@@ -177,7 +177,7 @@ def _list_loans_on_closed_days(today: date, open_days: OpenDays) -> list[Loan]:
     return list(rows.select_related(*JOINS).order_by("item", "due_on", "pk"))
 
 
-def _compute_open_loan_days(loan: Loan, today: date, open_days: OpenDays) -> tuple[date | None, date]:
+def _compute_pickup_and_due_days(loan: Loan, today: date, open_days: OpenDays) -> tuple[date | None, date]:
     facility, fetch_on = loan.station.facility, loan.fetch_on
     if loan.state != State.OUT and not loan.item.is_book:
         first = to_local_date(get_requested_span(loan)[0])
@@ -191,7 +191,7 @@ def list_moved_loan_days(now: datetime) -> Iterator[calendar.MovedDay]:
     today, open_days = to_local_date(now), OpenDays()
     for loan in _list_loans_on_closed_days(today, open_days):
         for was, becomes in zip(
-            (loan.fetch_on, loan.due_on), _compute_open_loan_days(loan, today, open_days), strict=True
+            (loan.fetch_on, loan.due_on), _compute_pickup_and_due_days(loan, today, open_days), strict=True
         ):
             if was and becomes and was != becomes:
                 yield calendar.MovedDay(loan.station.facility.name, was, becomes)
@@ -201,7 +201,7 @@ def move_loans_to_open_days(now: datetime, open_days: OpenDays) -> None:
     """Move due days later and collection days earlier after hours or holidays changed; tell the borrowers."""
     today = to_local_date(now)
     found = [
-        (loan, *_compute_open_loan_days(loan, today, open_days))
+        (loan, *_compute_pickup_and_due_days(loan, today, open_days))
         for loan in _list_loans_on_closed_days(today, open_days)
     ]
     found = [(loan, fetch_on, due) for loan, fetch_on, due in found if (fetch_on, due) != (loan.fetch_on, loan.due_on)]

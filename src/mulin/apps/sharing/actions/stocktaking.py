@@ -18,7 +18,7 @@ from mulin.apps.sharing.rules import codes
 from mulin.core.gate import Viewer
 from mulin.core.refusals import Refusal, require
 
-ASTRAY = (Copy.State.LOST, Copy.State.TRAVELLING)
+ABSENT_STATES = (Copy.State.LOST, Copy.State.TRAVELLING)
 
 
 def _lock_running_stocktake(station: Station) -> Stocktake | None:
@@ -54,7 +54,9 @@ def record_stocktake_scans(*, station: Station, scans: Sequence[str], by: Viewer
             # among several alike, one that is lent is not the one on the shelf
             left = [one for one in found if one.pk not in seen and (len(found) == 1 or one.pk not in lent)]
             for copy in left[:1]:
-                if (copy.item.is_book or copy.home_id == station.pk) and (copy.pk in lent or copy.state in ASTRAY):
+                if (copy.item.is_book or copy.home_id == station.pk) and (
+                    copy.pk in lent or copy.state in ABSENT_STATES
+                ):
                     turned_up.append(return_copy(copy=copy, station=station, by=by, now=now).copy)
                 stocktake.sightings.filter(barcode=code, copy=None).delete()  # it was listed since
                 Sighting.objects.create(stocktake=stocktake, barcode=code, copy=copy)

@@ -32,10 +32,10 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code
 from mulin.core.workbench import build_due_cell
 
-AT_THE_COUNTER = timedelta(minutes=3)
+READER_TOKEN_LIFETIME = timedelta(minutes=3)
 
 
-def _build_reader_signer(request: Request) -> signing.TimestampSigner:
+def _build_reader_token_signer(request: Request) -> signing.TimestampSigner:
     # The salt ties a token to one keeper, so a copied URL is of no use to another.
     return signing.TimestampSigner(salt=f"sharing.reader.{request.viewer.ref}")
 
@@ -43,7 +43,7 @@ def _build_reader_signer(request: Request) -> signing.TimestampSigner:
 def find_scanned_reader(request: Request, within: timedelta) -> Person | None:
     """Return the person whose card this keeper scanned within the given time, from the signed URL token."""
     with suppress(signing.BadSignature):
-        uuid = _build_reader_signer(request).unsign(request.GET.get("reader", ""), max_age=within)
+        uuid = _build_reader_token_signer(request).unsign(request.GET.get("reader", ""), max_age=within)
         return (
             Person.objects.filter(uuid=uuid)
             .only("uuid", "name", "birth_year", "birth_date", "place_path", "left_on")
@@ -136,7 +136,7 @@ class LendingCounter:
         """Return the query string that carries the station and reader to the next request."""
         query = {"at": str(self.station.uuid)}
         if self.reader:
-            query["reader"] = _build_reader_signer(self.request).sign(str(self.reader.uuid))
+            query["reader"] = _build_reader_token_signer(self.request).sign(str(self.reader.uuid))
         if self.look_at:
             query["look"] = str(self.look_at.uuid)
         return urlencode(query)
@@ -183,7 +183,7 @@ def show_lending_counter(request: Request) -> HttpResponse:
     station = next((one for one in kept if request.GET.get("at", str(one.uuid)) == str(one.uuid)), None)
     if station is None:
         raise Http404
-    counter, wrong = LendingCounter(request, station, now, find_scanned_reader(request, AT_THE_COUNTER)), []
+    counter, wrong = LendingCounter(request, station, now, find_scanned_reader(request, READER_TOKEN_LIFETIME)), []
     if request.method == "POST":
         sent = ScanForm(request.POST, request.FILES)
         try:

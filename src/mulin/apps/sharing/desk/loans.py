@@ -40,7 +40,7 @@ def _format_loan_days(rows: list[Loan]) -> dict[str, str]:
     return {"days": _("、").join(format_short_date(to_local_date(get_requested_span(loan)[0])) for loan in rows)}
 
 
-def _approve_and_report(request: Request, loan: Loan, now: datetime) -> None:
+def _approve_and_flash_result(request: Request, loan: Loan, now: datetime) -> None:
     done = reservations.approve_reservation(loan=loan, by=request.viewer, now=now)
     if done.given:
         messages.success(request, _("已同意：%(days)s。") % _format_loan_days(done.given))
@@ -127,7 +127,7 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
     return {
         "agree": Action(
             _("同意借用"),
-            lambda _form: _approve_and_report(request, loan, now),
+            lambda _form: _approve_and_flash_result(request, loan, now),
             offered=loan.state == State.ASKED and dated,
             note=_("借用人会收到通知。几家要同一天的，今年借得少的优先。"),
             success="",

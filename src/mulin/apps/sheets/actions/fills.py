@@ -89,7 +89,7 @@ def _apply_remembered_setup(opened: OpenForm, form: RememberedForm, title: str, 
     if form.title_key != strip_dates_from_title(title):
         slots = setup.strip_local_values().slots
         setup = replace(setup, slots=slots, query=None, wall=False, recipient="", purpose="", replace_rows=False)
-    titles = initial_setup.list_titles(opened, title)
+    titles = initial_setup.list_title_candidates(opened, title)
     query = setup.query if setup.query is not None else initial_setup.propose_resident_query(opened, *titles)
     setup = replace(setup, query=query, wall=setup.wall or initial_setup.is_for_public_posting(opened, title))
     return replace(opened, setup=setup, form=parse_form_file(opened.data, setup, opened.viewer))

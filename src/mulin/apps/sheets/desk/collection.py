@@ -16,7 +16,7 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.sheets.actions import collections
 from mulin.apps.sheets.desk.fill import serve_filled_file
 from mulin.apps.sheets.desk.lists import list_form_tabs
-from mulin.apps.sheets.forms.fills import DeadlineForm, HandOverForm, ReturnAnswerForm
+from mulin.apps.sheets.forms.fills import DeadlineForm, FileRecipientForm, ReturnAnswerForm
 from mulin.apps.sheets.models import Answer, Collection
 from mulin.apps.sheets.policies import COLLECT_PERMISSION
 from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION
@@ -121,7 +121,7 @@ def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
     waiting = [one["answer"].place.title for one in answers if not one["answer"].fill_id]
     is_open, of_this = collection.closed_at is None, {"collection": collection, "by": viewer}
 
-    def download_merged_file(form: HandOverForm) -> HttpResponse:
+    def download_merged_file(form: FileRecipientForm) -> HttpResponse:
         given = {name: form.cleaned_data.get(name, "") for name in ("recipient", "purpose")}
         return serve_filled_file(*collections.merge_collection_answers(**of_this, **given, now=now))  # type: ignore[arg-type]
 
@@ -138,7 +138,7 @@ def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
         "join": Action(
             _("下载汇总表"),
             download_merged_file,
-            partial(HandOverForm, initial=initial, names_people=names_people),
+            partial(FileRecipientForm, initial=initial, names_people=names_people),
             offered=len(waiting) < len(answers),
             success="",
             note=lacking + (_("名单以各社区报送的为准，各栏内容取自现在的居民档案。") if names_people else ""),

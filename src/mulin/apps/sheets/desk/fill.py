@@ -16,7 +16,7 @@ from django.utils.translation import gettext_noop
 from mulin.apps.sheets import encryption
 from mulin.apps.sheets.actions import collections, fills
 from mulin.apps.sheets.desk.preview import SHOWN_NAMES, FillPreview, describe_layout_doubts
-from mulin.apps.sheets.forms.fills import HandOverForm, PersonForm, ResidentSelectionForm, SendToCommunitiesForm
+from mulin.apps.sheets.forms.fills import FileRecipientForm, PersonForm, ResidentSelectionForm, SendToCommunitiesForm
 from mulin.apps.sheets.forms.setup import MODES, CodesForm, ColumnsForm, LayoutForm, RowsForm
 from mulin.apps.sheets.models import Answer, Fill
 from mulin.apps.sheets.policies import COLLECT_PERMISSION
@@ -98,7 +98,7 @@ class FillPage:
         self.change(setup=self.setup, answers=form.answers)
         return f"{self.request.path}?do=rows&start={form.next_start}" if form.next_start else ""
 
-    def download_filled_form(self, form: HandOverForm) -> HttpResponse:
+    def download_filled_form(self, form: FileRecipientForm) -> HttpResponse:
         """Fill in the form, log the handover and return the file."""
         download, plan = fills.hand_over_filled_form(
             fill=self.fill,
@@ -118,7 +118,7 @@ class FillPage:
         )
         return reverse("sheets:collection", args=[sent.uuid])
 
-    def submit_to_office(self, _form: HandOverForm) -> None:
+    def submit_to_office(self, _form: FileRecipientForm) -> None:
         """Submit the fill to the office as the community's answer."""
         collections.submit_collection_answer(fill=self.fill, opened=self.opened, by=self.viewer, now=self.opened.now)
 
@@ -189,7 +189,7 @@ class FillPage:
         actions["download"] = Action(
             _("换个单位或用途下载") if one_press else _("下载填好的表"),
             self.download_filled_form,
-            partial(HandOverForm, initial=initial, names_people=self.names_people, asks=self.asks),
+            partial(FileRecipientForm, initial=initial, names_people=self.names_people, asks=self.asks),
             offered=ready,
             success="",
             note=_("交给谁、做什么用、有哪些栏目，会记入表上每位居民的查阅记录，本人看得到。填好的文件系统不保存。")
@@ -204,7 +204,7 @@ class FillPage:
             actions["submit"] = Action(
                 _("报送街道"),
                 self.submit_to_office,
-                partial(HandOverForm, names_people=False, asks=self.asks),
+                partial(FileRecipientForm, names_people=False, asks=self.asks),
                 offered=ready,
                 success=_("已报送。"),
                 note=_("名单和数字以现在为准，并记入每位居民的查阅记录。要留底的话，请先下载。"),
@@ -257,7 +257,7 @@ class FillPage:
         return context
 
 
-def _show_closed_fill(request: Request, fill: Fill, record: Record) -> HttpResponse:
+def _show_unavailable_fill(request: Request, fill: Fill, record: Record) -> HttpResponse:
     """Show a fill whose file has expired or belongs to another worker."""
     answer = Answer.objects.filter(collection=fill.collection_id, place=fill.place).first()
     links = [Link(_("上传表格"), reverse("sheets:forms", query={"do": "upload"}), "upload")]
@@ -286,7 +286,7 @@ def show_form_fill(request: Request, uuid: UUID) -> HttpResponse:
     )
     opened = open_stored_fill(fill, request.viewer, timezone.now(), request.COOKIES.get(encryption.COOKIE, ""))
     if opened is None:
-        return _show_closed_fill(request, fill, record)
+        return _show_unavailable_fill(request, fill, record)
     shown = FillPage(request, fill, opened)
     record = replace(record, context=shown.build_context)
     return serve_record(request, record, shown.build_actions(), next_step=shown.find_next_step())

@@ -21,7 +21,7 @@ from mulin.core.people.access_log import log_person_access
 from mulin.core.people.identity_numbers import list_undecryptable_numbers
 from mulin.core.refusals import catch_refusal, require
 from mulin.core.workbench import Cell
-from mulin.engines.workbook import Filled, Part, Problem, spell_value
+from mulin.engines.workbook import Filled, Part, Problem, format_value_for_column
 
 SHOWN_ROWS, SHOWN_COUNTS, SHOWN_NAMES = 3, 200, 100
 DOUBTS = {
@@ -53,7 +53,7 @@ def format_cell_value(slot: Slot, value: Any) -> str:
     """Return a value as it will appear in the filled file."""
     if isinstance(value, list):
         return " ".join(f"☑{one}" for one in value)
-    value = spell_value(slot.column, value) if slot.column else value
+    value = format_value_for_column(slot.column, value) if slot.column else value
     if isinstance(value, date):
         return f"{value.year}年{value.month}月{value.day}日"
     return "" if value is None else str(value)

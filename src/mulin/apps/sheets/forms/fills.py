@@ -24,7 +24,7 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import list_communities, list_permitted_places
 from mulin.core.refusals import catch_refusal
 
-MEGABYTES = 10
+MAX_UPLOAD_MEGABYTES = 10
 EVERYBODY = "all"  # a saved list without conditions, whose query is empty
 
 
@@ -70,8 +70,10 @@ class UploadForm(forms.Form):
     def clean_file(self) -> UploadedFile:
         """Reject a file over the size limit."""
         file: UploadedFile = self.cleaned_data["file"]
-        if (file.size or 0) > MEGABYTES * 2**20:
-            raise forms.ValidationError(_("文件不能超过 %(n)s MB。请删掉用不着的工作表和图片。") % {"n": MEGABYTES})
+        if (file.size or 0) > MAX_UPLOAD_MEGABYTES * 2**20:
+            raise forms.ValidationError(
+                _("文件不能超过 %(n)s MB。请删掉用不着的工作表和图片。") % {"n": MAX_UPLOAD_MEGABYTES}
+            )
         return file
 
     def clean(self) -> None:
@@ -201,7 +203,7 @@ class PersonForm(forms.Form):
     name = forms.CharField(label=gettext_lazy("居民"), help_text=gettext_lazy("姓名，可以加门牌。"), max_length=120)
 
 
-class HandOverForm(forms.Form):
+class FileRecipientForm(forms.Form):
     """A form for a file's recipient and purpose. `confirm` is required if codes or layout were guessed."""
 
     recipient = forms.CharField(

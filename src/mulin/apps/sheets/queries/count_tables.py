@@ -119,8 +119,8 @@ class ResidentCounter:
         measure, within = Measure(), self.opened.place.path
         heads = [one for one in slot.heads[:-1] if not labels.GROUP.fullmatch(one)] + [slot.heads[-1]]
         if re.search("年龄|老年人|老人|高龄", "".join((self.opened.form.title, *heads))):
-            heads = [*heads[:-1], labels.add_years(heads[-1])]
-        for head in (*heads, *labels.list_asides(slot.printed, slot.heads)):
+            heads = [*heads[:-1], labels.add_age_unit(heads[-1])]
+        for head in (*heads, *labels.list_bracketed_qualifiers(slot.printed, slot.heads)):
             if area := self._parse_area_label(head, within):
                 part: Measure | None = Measure((area,))
                 within = area.values[0] if area.key == "community" else within

@@ -30,7 +30,7 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.records.days import to_local_date
 
-_WALL = re.compile("公示|张榜|上墙|公布")
+_PUBLIC_POSTING = re.compile("公示|张榜|上墙|公布")
 _UNIT = re.compile("(?:填报)?单位(?:名称)?")
 MONTH_DAYS = 30.44
 NAMES = (sources.FACT + "name", sources.FACT + "head_name")
@@ -38,7 +38,7 @@ NAMES = (sources.FACT + "name", sources.FACT + "head_name")
 
 def is_for_public_posting(opened: OpenForm, title: str) -> bool:
     """Return whether a form's title or notes say that the list will be posted publicly."""
-    return bool(_WALL.search(title) or re.search("(?:予|予以)公[示布]|公示期", " ".join(opened.form.notes)))
+    return bool(_PUBLIC_POSTING.search(title) or re.search("(?:予|予以)公[示布]|公示期", " ".join(opened.form.notes)))
 
 
 def find_remembered_form(opened: OpenForm, title: str) -> RememberedForm | None:
@@ -91,7 +91,7 @@ def propose_resident_query(opened: OpenForm, *titles: str, counting: bool = Fals
     return None if conditions is None else Selection(conditions).to_query().urlencode()
 
 
-def list_titles(opened: OpenForm, title: str) -> tuple[str, ...]:
+def list_title_candidates(opened: OpenForm, title: str) -> tuple[str, ...]:
     """Return the titles that may say whom a form lists; with several worksheets, first with the tab's name added."""
     several = opened.layout is not None and len(opened.layout.sheets) > 1
     return (f"{title}:{opened.form.sheet}", title) if several else (title,)
@@ -124,7 +124,7 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
         proposed |= _propose_condition_columns(opened, [slot for slot in columns if not proposed[slot.key]])
         proposed |= _propose_from_remembered_forms(opened, [slot for slot in columns if not proposed[slot.key]])
     if mode == RowMode.HOUSEHOLDS:
-        proposed = headings.drop_unclear_marks(columns, proposed)
+        proposed = headings.drop_ambiguous_household_columns(columns, proposed)
     if opened.has_rows and mode not in {RowMode.ONE, RowMode.COUNTS}:
         asked = (slot for slot in columns if slot.choices and slot.writable and not proposed.get(slot.key))
         proposed |= {slot.key: sources.BY_ROW for slot in asked}
@@ -135,7 +135,7 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
         slots={key: SlotAssignment(one) for key, one in proposed.items()},
         query=opened.setup.query
         if opened.setup.query is not None
-        else propose_resident_query(opened, *list_titles(opened, title)),
+        else propose_resident_query(opened, *list_title_candidates(opened, title)),
         wall=opened.setup.wall or is_for_public_posting(opened, title),
     )
 

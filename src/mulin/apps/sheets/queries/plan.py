@@ -122,7 +122,7 @@ class CellFormatter:
         if isinstance(value, bool) and slot.key in self.ticked:
             return "√" if value else None
         if assignment.fact == "birth_date" and value and slot.heads and slot.heads[-1] in DAY_PARTS:
-            return _pick_part_of_day(value, slot.heads[-1])
+            return _extract_date_part(value, slot.heads[-1])
         is_yes_no = fact is not None and fact.type == FactType.YES_NO and not self.opened.source
         if self.opened.source and isinstance(value, str) and slot.choices and not self._is_private_column(slot):
             value = Word(value)
@@ -160,7 +160,7 @@ class CellFormatter:
         return mask_identity_numbers_in_text(value) if isinstance(value, str) else value
 
 
-def _pick_part_of_day(value: Value, heading: str) -> WrittenValue:
+def _extract_date_part(value: Value, heading: str) -> WrittenValue:
     """Return the year, month or day of a birth date; a date masked for public posting has only its year."""
     if isinstance(value, date):
         return int(getattr(value, DAY_PARTS[heading]))

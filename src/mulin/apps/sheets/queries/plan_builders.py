@@ -14,7 +14,17 @@ from mulin.apps.sheets.queries.plan import CellDifference, CellFormatter, FillPl
 from mulin.apps.sheets.queries.row_subjects import RowSubject
 from mulin.apps.sheets.rules import value_formats
 from mulin.apps.sheets.rules.labels import Measure, separate_age_bands
-from mulin.apps.sheets.rules.setup import AS_LABELLED, BY_ROW, COUNT, FACT, MARKS, TYPED, RowMode, Slot, list_named_rows
+from mulin.apps.sheets.rules.setup import (
+    AS_LABELLED,
+    BY_ROW,
+    COUNT,
+    FACT,
+    MARKS,
+    TYPED,
+    RowMode,
+    Slot,
+    list_count_table_rows,
+)
 from mulin.core import gate
 from mulin.core.parsing import parse_uuid
 from mulin.core.people.facts import SelectionCount
@@ -81,11 +91,13 @@ def _plan_resident_list(speller: CellFormatter, reported: Sequence[Person] | Non
         plan.count = SelectionCount(len(people), result.uncounted.count(), selection.url, selection.uncounted_url)
     columns = _list_writable_columns(opened)
     found = row_subjects.load_row_subjects(opened, people, log=log, whole=reported is not None)
-    placed = _share_out(opened, plan, found)
+    placed = _assign_rows_to_sections(opened, plan, found)
     plan.lines = [speller.build_planned_row(item, columns, part) for part, item in placed]
 
 
-def _share_out(opened: OpenForm, plan: FillPlan, found: Sequence[RowSubject]) -> list[tuple[int, RowSubject]]:
+def _assign_rows_to_sections(
+    opened: OpenForm, plan: FillPlan, found: Sequence[RowSubject]
+) -> list[tuple[int, RowSubject]]:
     """Pair each row with its section of the list (`Layout.parts`); a resident who fits two appears in both."""
     parts = opened.layout.parts if opened.layout else ()
     if not parts:
@@ -95,7 +107,7 @@ def _share_out(opened: OpenForm, plan: FillPlan, found: Sequence[RowSubject]) ->
         counter.find_matching_resident_ids(one)
         for one in separate_age_bands([counter.parse_section_label(one.label) for one in parts])
     ]
-    require(opened.setup.mode == RowMode.PEOPLE and None not in members, _explain_parts(opened))
+    require(opened.setup.mode == RowMode.PEOPLE and None not in members, _describe_unclear_sections(opened))
     fits = [
         (item, [n for n, some in enumerate(members) if item.person and item.person.pk in (some or ())])
         for item in found
@@ -104,7 +116,7 @@ def _share_out(opened: OpenForm, plan: FillPlan, found: Sequence[RowSubject]) ->
     return sorted(((number, item) for item, numbers in fits for number in numbers), key=lambda one: one[0])
 
 
-def _explain_parts(opened: OpenForm) -> str:
+def _describe_unclear_sections(opened: OpenForm) -> str:
     said = _("这张表分成几部分（%(parts)s），看不出每一行该填在哪一部分。请每次只留一部分，另存后再上传。")
     return said % {"parts": _("、").join(one.label for one in (opened.layout.parts if opened.layout else ()))}
 
@@ -153,7 +165,7 @@ def _plan_record_list(speller: CellFormatter) -> None:
     if source is None:
         raise Refusal(_("您没有填这类表格的权限。"))
     if not opened.has_rows or opened.layout is None:
-        require(not (opened.layout and opened.layout.parts), _explain_parts(opened))
+        require(not (opened.layout and opened.layout.parts), _describe_unclear_sections(opened))
         span = {"what": source.title, "first": row_subjects.get_period_start(opened), "last": opened.day}
         plan.who = _("%(what)s，%(first)s 至 %(last)s") % span
         plan.lines = [
@@ -212,7 +224,7 @@ def _plan_count_table(speller: CellFormatter) -> None:
         return line
 
     if rows and opened.layout:
-        for slot, measure, row in zip(rows, down, list_named_rows(opened.layout), strict=True):
+        for slot, measure, row in zip(rows, down, list_count_table_rows(opened.layout), strict=True):
             line = fill_row_counts(PlannedRow(RowSubject(slot.label, ""), row=slot.row), measure, slot.label, row)
             _add_typed_figures(speller, line, slot, row)
             plan.lines.append(line)

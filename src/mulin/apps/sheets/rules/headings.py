@@ -15,7 +15,7 @@ PERSONAL = frozenset({
     "hukou", "hukou_address", "politics",
 })  # fmt: skip
 DAY_PARTS = {"年": "year", "月": "month", "日": "day"}
-_OTHERS = re.compile(
+_THIRD_PARTY_WORDS = re.compile(
     "结对(?!对象|老人)|帮扶(?!对象)|包[保户]|志愿者(?!姓名)|护理员|服务人员|"
     "紧急|应急|联[系络]人|家属|亲属|子女|儿子|女儿|配偶|丈夫|妻子|[父母]亲|父母|家长|监护|[赡抚]养|房东|房主|出租人|同住人|"
     "代[办理领]|受托|委托人|网格[员长]|[楼组]长|楼栋长|社工|民警|医生|干部|[责负]任人|负责人|担保人|证明人|介绍人|"
@@ -48,7 +48,7 @@ def is_about_third_party(slot: Slot) -> bool:
     aside = slot.hint if re.fullmatch(r"[（(]?.{2,7}?[）)]?", slot.hint) and "本人" not in slot.hint else ""
     if slot.blank and (slot.blank.line or "家庭成员" in "".join(slot.heads[:-1])):
         return True
-    return _OTHERS.search("/".join((*slot.heads, aside))) is not None
+    return _THIRD_PARTY_WORDS.search("/".join((*slot.heads, aside))) is not None
 
 
 def _infer_source_from_heading(slot: Slot, find: FindFact) -> str:
@@ -138,7 +138,7 @@ def propose_list_mode(sources: Iterable[str], texts: str) -> RowMode:
     return RowMode.MEMBERS if named and by_household else RowMode.PEOPLE
 
 
-def drop_unclear_marks(slots: Sequence[Slot], proposed: dict[str, str]) -> dict[str, str]:
+def drop_ambiguous_household_columns(slots: Sequence[Slot], proposed: dict[str, str]) -> dict[str, str]:
     """Leave a household list's columns like 是否残疾 unfilled, since they may mean the head or any member."""
     personal = {FACT + key for key in ("mark.disabled", "mark.veteran", "party")}
     unclear = {slot.key for slot in slots if slot.label.startswith("是否") and proposed.get(slot.key) in personal}

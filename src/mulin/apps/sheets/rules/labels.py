@@ -124,19 +124,19 @@ def parse_count_label(label: str, vocabulary: Mapping[str, Condition], *, title:
     return None if either else measure
 
 
-def add_years(label: str) -> str:
+def add_age_unit(label: str) -> str:
     """Add the unit 岁 (years old) to an age band that consists only of numbers.
 
-    >>> [add_years(one) for one in ("60-69", "80及以上", "低保")]
+    >>> [add_age_unit(one) for one in ("60-69", "80及以上", "低保")]
     ['60-69岁', '80岁及以上', '低保']
     """
     return re.sub(r"^(\d{1,3}[-~至]\d{1,3}$|\d{1,3}(?=及?以[上下]$|\+$))", r"\1岁", normalize_input(label))
 
 
-def list_asides(printed: str, heads: Sequence[str]) -> list[str]:
+def list_bracketed_qualifiers(printed: str, heads: Sequence[str]) -> list[str]:
     """Return the bracketed parts of a label that qualify who is counted.
 
-    >>> list_asides("老年人（不含低保）（人）", ["老年人"])
+    >>> list_bracketed_qualifiers("老年人（不含低保）（人）", ["老年人"])
     ['不含低保']
     """
     texts = re.findall(r"[(\[【]([^()\[\]【】]+)[)\]】]", "".join(normalize_input(printed).split()))

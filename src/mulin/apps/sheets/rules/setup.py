@@ -151,7 +151,7 @@ def list_form_slots(form: Layout | Document) -> list[Slot]:
     return slots
 
 
-def list_named_rows(form: Layout) -> list[Row]:
+def list_count_table_rows(form: Layout) -> list[Row]:
     """Return a count table's rows and total rows from the top; a table in two halves has two per row number."""
     return sorted((*form.rows, *form.total_rows), key=lambda row: row.number) if form.kind == "counts" else []
 
@@ -162,7 +162,7 @@ def _generate_raw_slots(form: Layout | Document) -> Iterator[Slot]:
             if column.number not in form.label_columns and not (form.kind == "counts" and column.heading == "单位"):
                 label = " / ".join(column.heads) or column.letter
                 yield Slot("/".join(column.heads), column.heads, label, column=column, printed=column.label)
-        for row in list_named_rows(form):
+        for row in list_count_table_rows(form):
             key, label = "row:" + "/".join(row.heads), " / ".join(row.heads)
             yield Slot(key, row.heads, label, row=row.number, unit=row.unit, printed=row.label)
     for blank in form.blanks:

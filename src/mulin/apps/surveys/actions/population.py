@@ -18,7 +18,7 @@ from mulin.core.gate import Viewer
 from mulin.core.places.queries import list_communities
 from mulin.core.refusals import Refusal
 
-PARTS = 3
+FIELDS_PER_LINE = 3
 HOUSEHOLDS = "户"
 
 
@@ -40,7 +40,7 @@ def set_population_figures(
         parts = line.replace("\t", " ").replace(",", " ").replace("，", " ").split()
         if not parts:
             continue
-        count = rules.parse_natural_number(parts[2]) if len(parts) == PARTS else None
+        count = rules.parse_natural_number(parts[2]) if len(parts) == FIELDS_PER_LINE else None
         if count is None or parts[0].upper() not in paths or parts[1] not in {*ages, HOUSEHOLDS}:
             raise Refusal(_("第 %(n)s 行看不懂：%(line)s") % {"n": number, "line": line.strip()[:40]})
         path = paths[parts[0].upper()]

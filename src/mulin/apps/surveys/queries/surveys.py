@@ -167,7 +167,7 @@ def weight_sample_answers(survey: Survey) -> tuple[list[CountedAnswer], Any]:
     return done, weights
 
 
-def filter_enough_answers(survey: str = "pk") -> Q:
+def match_enough_answers(survey: str = "pk") -> Q:
     """Return the condition that the survey in the column `survey` has enough answers to be published."""
     answers, last = (
         SurveyAnswer.objects.filter(survey=OuterRef(survey), replaced_at=None),

@@ -15,7 +15,7 @@ from mulin.engines import sample
 MIN_CELL_SIZE = 10  # fewer people than this are not shown apart
 MERGED_GROUP = "*"  # groups too small to stand alone, taken together
 MAX_UNBANDED_VALUES = 10  # so many different numbers are shown one by one, if enough said each
-BANDS = 5
+TARGET_BAND_COUNT = 5
 
 
 @dataclass(frozen=True)
@@ -156,7 +156,7 @@ def group_numbers_into_bands(numbers: Sequence[int], least: int = MIN_CELL_SIZE)
     [('0', 0, 0), ('≥1', 1, 40)]
     """
     tally = sorted(Counter(numbers).items())
-    wanted = max(least, len(numbers) // BANDS) if len(tally) > MAX_UNBANDED_VALUES else least
+    wanted = max(least, len(numbers) // TARGET_BAND_COUNT) if len(tally) > MAX_UNBANDED_VALUES else least
     found: list[list[int]] = []  # low, high, how many
     for number, count in tally:
         if found and found[-1][2] < wanted:

@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from mulin.apps.timebank import ledger_store
-from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION, get_or_open_account, post_or_refuse
+from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION, get_or_open_account, post_commands_or_refuse
 from mulin.apps.timebank.models import Account, Help, Holder
 from mulin.apps.timebank.rules.participants import get_ledger_identity
 from mulin.apps.timebank.rules.refusal_text import format_minutes
@@ -79,5 +79,5 @@ def close_card(
         if left - given:
             add_ledger_command("donate", ledger_store.POOL, left - given)
         add_ledger_command("close")
-        post_or_refuse(commands, now=now)
+        post_commands_or_refuse(commands, now=now)
     return given, left - given

@@ -56,7 +56,7 @@ def require_redemption_age(person: Person, at: datetime) -> None:
     require(age >= rules.redeem_age, describe_ledger_refusal("age", f"from={rules.redeem_age}"))
 
 
-def post_or_refuse(commands: Sequence[Command], *, now: datetime, again: bool = False) -> list[Result]:
+def post_commands_or_refuse(commands: Sequence[Command], *, now: datetime, again: bool = False) -> list[Result]:
     """Post ledger commands, all or none; raise the ledger's refusal as a readable message."""
     results = ledger_store.post_to_ledger(commands, now=now, linked=[(0, len(commands))], again=again)
     for result in results:
@@ -99,7 +99,7 @@ def get_or_open_accounts(people: Iterable[Person], *, by: Viewer, now: datetime)
         )
         for row in fresh
     ]
-    post_or_refuse(openings, now=now)
+    post_commands_or_refuse(openings, now=now)
     return found | {row.person_id: row for row in fresh}
 
 
@@ -124,7 +124,7 @@ def freeze_or_thaw_account(*, row: Holder, kind: str, by: Viewer, now: datetime)
             at=ledger_store.to_ledger_timestamp(now),
             made_by=get_ledger_identity(by),
         )
-        post_or_refuse([step], now=now)
+        post_commands_or_refuse([step], now=now)
 
 
 def replace_lost_card(*, row: Holder, lost: int, by: Viewer, now: datetime) -> Holder:

@@ -13,7 +13,7 @@ from mulin.apps.timebank.actions.accounts import (
     KEEPER_PERMISSION,
     get_account_balance,
     get_or_open_account,
-    post_or_refuse,
+    post_commands_or_refuse,
     require_still_resident,
 )
 from mulin.apps.timebank.models import Application, Relation
@@ -51,7 +51,7 @@ def create_card_application(
     if str(person.uuid) != by.person or kind in SETTLEMENT_KINDS:
         require_permission_at(by, KEEPER_PERMISSION, person.place_path)
     require(kind in Kind.values, _("请选要做什么。"))
-    _require_resident_for_kind(kind, person, to)
+    _require_resident_unless_settling(kind, person, to)
     require(minutes > 0 or kind == Kind.CLOSE, _("时间要多于 0 分钟。"))
     if kind == Kind.GIFT or to is not None:
         require(to is not None and relation in Relation.values, _("请写转给谁，是持卡人的什么人。"))
@@ -80,7 +80,7 @@ def create_card_application(
     return row
 
 
-def _require_resident_for_kind(kind: str, person: Person, to: Person | None) -> None:
+def _require_resident_unless_settling(kind: str, person: Person, to: Person | None) -> None:
     """Refuse to use a departed person's card, while still allowing it to be settled and closed."""
     if kind in SETTLEMENT_KINDS:
         require(to is None or to.left_on is None, _("对方已经不在这里住了，时间转不过去。"))
@@ -139,7 +139,7 @@ def approve_card_application(*, row: Application, by: Viewer, now: datetime) -> 
         if row.state == State.DONE:
             return row
         require(row.state == State.ASKED, _("已经定了：没有同意。"))
-        _require_resident_for_kind(row.kind, row.person, row.to)
+        _require_resident_unless_settling(row.kind, row.person, row.to)
         if row.kind == Kind.CLOSE:
             account_closure.close_card(
                 row=get_or_open_account(row.person, by=by, now=now), by=by, now=now, heir=row.to, relation=row.relation
@@ -150,7 +150,7 @@ def approve_card_application(*, row: Application, by: Viewer, now: datetime) -> 
                 holder=holder, minutes=row.minutes, service=row.service, words=row.words, by=by, now=now
             )
         else:
-            post_or_refuse([_build_transfer_command(row, by, now)], now=now)
+            post_commands_or_refuse([_build_transfer_command(row, by, now)], now=now)
             if row.kind == Kind.GIFT:
                 redemptions.require_redemptions_covered(get_or_open_account(row.person, by=by, now=now))
         row.state, row.decided_at, row.decided_by = State.DONE, now, get_ledger_identity(by)

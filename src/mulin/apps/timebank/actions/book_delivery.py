@@ -9,7 +9,7 @@ from mulin.core.events import BringingCalledOff, BringingWanted
 from mulin.core.people.models import Person
 
 State = Help.State
-WORDS = {False: "送书上门：到{}拿书", True: "上门取书：还到{}"}  # stored, as the workers read them
+ERRAND_TEXTS = {False: "送书上门：到{}拿书", True: "上门取书：还到{}"}  # stored, as the workers read them
 
 
 def _select_delivery_errands(person: str, *words: str) -> QuerySet[Help]:
@@ -18,7 +18,7 @@ def _select_delivery_errands(person: str, *words: str) -> QuerySet[Help]:
 
 def on_book_delivery_wanted(event: BringingWanted) -> None:
     """Create a book delivery errand unless one is already open; one trip carries all of a reader's books."""
-    words = WORDS[event.back].format(event.station)
+    words = ERRAND_TEXTS[event.back].format(event.station)
     ahead = _select_delivery_errands(event.person, words).filter(state__in=(State.ASKED, State.PLANNED))
     if not ahead.exclude(planned_until__lt=event.at).exists():
         person = Person.objects.get(uuid=event.person)
@@ -28,7 +28,7 @@ def on_book_delivery_wanted(event: BringingWanted) -> None:
 
 def on_book_delivery_cancelled(event: BringingCalledOff) -> None:
     """Drop the delivery errands without a helper; a helper already found may have just made the delivery."""
-    asked = _select_delivery_errands(event.person, *(words.format(event.station) for words in WORDS.values())).filter(
-        state=State.ASKED
-    )
+    asked = _select_delivery_errands(
+        event.person, *(words.format(event.station) for words in ERRAND_TEXTS.values())
+    ).filter(state=State.ASKED)
     asked.update(state=State.DROPPED, words="", decided_at=event.at)

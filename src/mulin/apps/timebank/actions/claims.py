@@ -16,7 +16,7 @@ from mulin.apps.timebank.actions.accounts import (
     KEEPER_PERMISSION,
     get_or_open_accounts,
     get_review_reason,
-    post_or_refuse,
+    post_commands_or_refuse,
     require_uninvolved_worker,
 )
 from mulin.apps.timebank.actions.corrections import correct_help_people, correct_help_times
@@ -188,7 +188,7 @@ def approve_help(*, row: Help, by: Viewer, now: datetime, new: bool = False) -> 
         row.from_card = row.from_card and not new
         row.minutes = compute_earned_minutes(row)
         booking = _build_credit_command(row, by, now, _get_or_open_party_accounts([row], by, now))
-        _apply_ledger_result(row, post_or_refuse([booking], now=now, again=_may_approve_late(row))[0], by, now)
+        _apply_ledger_result(row, post_commands_or_refuse([booking], now=now, again=_may_approve_late(row))[0], by, now)
         row.save()
     return row
 
@@ -243,7 +243,7 @@ def review_held_help(*, row: Help, right: bool, by: Viewer, now: datetime) -> He
             made_by=row.recorder,
             approved_by=get_ledger_identity(by),
         )
-        post_or_refuse([step], now=now)
+        post_commands_or_refuse([step], now=now)
         row.state = State.CREDITED if right else State.REFUSED
         row.decided_at = now
         row.save(update_fields=["state", "decided_at"])
@@ -291,7 +291,7 @@ def expire_held_help(*, now: datetime) -> int:
             approved_by="system",
         )
         with transaction.atomic():
-            post_or_refuse([step], now=now)
+            post_commands_or_refuse([step], now=now)
             Help.objects.filter(pk=row.pk).update(state=State.REFUSED, why=_("没有人再去看，过期了"), decided_at=now)
             notices.notify_help_parties(row, notices.REFUSED, now, why=_("没有人再去看，过期了"))
     return len(rows)

@@ -10,7 +10,7 @@ from django.utils.translation import gettext_noop
 
 from mulin.apps.timebank import ledger_store
 from mulin.apps.timebank.actions import notices
-from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION, post_or_refuse, require_uninvolved_worker
+from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION, post_commands_or_refuse, require_uninvolved_worker
 from mulin.apps.timebank.actions.helping import lock_help, validate_help_times
 from mulin.apps.timebank.models import Help
 from mulin.apps.timebank.rules.participants import get_ledger_identity, is_participant
@@ -101,7 +101,7 @@ def reverse_help_credit(row: Help, by: Viewer, now: datetime) -> None:
                 approved_by=who,
                 reason="correction",
             )
-        post_or_refuse([back], now=now)
+        post_commands_or_refuse([back], now=now)
     if row.minutes:  # the ledger knows its key, even if it was refused at the second look
         row.turn, row.minutes = row.turn + 1, 0
 

@@ -22,7 +22,7 @@ from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require
 from mulin.engines.typeset.dates import format_chinese_date, format_english_date
 
-BEGINNING = date(2000, 1, 1)
+INITIAL_RULES_START = date(2000, 1, 1)
 
 
 def _build_rule_set(pack: RulePack, starts_on: date, ends_on: date | None, by: str, now: datetime) -> RuleSet:
@@ -42,7 +42,7 @@ def create_initial_rules(*, using: str, **_: Any) -> None:
     """Create the initial time-bank rules after a migration, if there are none."""
     if not RuleSet.objects.using(using).exists():
         _build_rule_set(
-            load_rule_packs()[DEFAULT_PACK], BEGINNING, None, "system", datetime(2000, 1, 1, tzinfo=UTC)
+            load_rule_packs()[DEFAULT_PACK], INITIAL_RULES_START, None, "system", datetime(2000, 1, 1, tzinfo=UTC)
         ).save(using=using)
 
 

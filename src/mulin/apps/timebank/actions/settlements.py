@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 
 from mulin import canon
 from mulin.apps.timebank import ledger_store
-from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION, post_or_refuse
+from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION, post_commands_or_refuse
 from mulin.apps.timebank.models import Account, Clearing, Signature
 from mulin.apps.timebank.queries import community_balances
 from mulin.apps.timebank.rules.participants import get_ledger_identity, is_participant, strip_ref_prefix
@@ -116,7 +116,7 @@ def post_settlement(*, row: Clearing, by: Viewer, now: datetime) -> Clearing:
                     key, "clear", *sides, abs(minutes), at=at, made_by=row.drawn_by, approved_by=get_ledger_identity(by)
                 )
             )
-        post_or_refuse(commands, now=now)
+        post_commands_or_refuse(commands, now=now)
         row.agreed_by, row.agreed_at = get_ledger_identity(by), now
         row.save(update_fields=["agreed_by", "agreed_at"])
     return row

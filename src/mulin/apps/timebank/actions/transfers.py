@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.timebank import ledger_store
 from mulin.apps.timebank.actions.accounts import (
     KEEPER_PERMISSION,
-    post_or_refuse,
+    post_commands_or_refuse,
     require_still_resident,
     require_uninvolved_worker,
 )
@@ -49,7 +49,7 @@ def donate_to_pool(*, holder: Holder, minutes: int, by: Viewer, now: datetime, k
         made_by=get_ledger_identity(by),
     )
     with transaction.atomic():
-        post_or_refuse([move], now=now)
+        post_commands_or_refuse([move], now=now)
         require_redemptions_covered(holder)
 
 
@@ -72,7 +72,7 @@ def reverse_posting(*, holder: Holder, number: int, by: Viewer, now: datetime) -
         approved_by=get_ledger_identity(by),
         reason="correction",
     )
-    post_or_refuse([back], now=now)
+    post_commands_or_refuse([back], now=now)
 
 
 def repay_debt(*, holder: Holder, by: Viewer, now: datetime) -> int:
@@ -84,7 +84,7 @@ def repay_debt(*, holder: Holder, by: Viewer, now: datetime) -> int:
         minutes = min(card.owed, card.posted - card.held_out)
         require(minutes > 0, _("没有可以还的。"))
         at, who = ledger_store.to_ledger_timestamp(now), get_ledger_identity(by)
-        post_or_refuse(
+        post_commands_or_refuse(
             [Command(str(uuid.uuid4()), "repay", holder.account, ledger_store.DEBT, minutes, at=at, made_by=who)],
             now=now,
         )

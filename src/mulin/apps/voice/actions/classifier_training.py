@@ -24,7 +24,7 @@ from mulin.core.jobs.work import JobRun
 from mulin.core.records.days import to_local_date
 from mulin.engines.text import Example, Model, Quality, train
 
-NAME = "voice.learn"
+JOB_NAME = "voice.learn"
 MIN_TRAINING_EXAMPLES = 20  # decisions before anything but the words of the categories is used
 VERSIONS_KEPT = 5  # versions whose bytes are kept
 KIND = "detail"  # suggestions are made from what was said, before a title is written
@@ -130,4 +130,4 @@ def parse_confusion_matrix(row: Learnt) -> dict[tuple[str, str], int]:
 
 def register_training_job() -> None:
     tells = {"examples": _("学了几件事"), "erased": _("连同删掉的话一起删掉的版本")}
-    jobs.register(NAME, train_category_classifier, title=_("学社工定的类别"), tells=tells)
+    jobs.register(JOB_NAME, train_category_classifier, title=_("学社工定的类别"), tells=tells)

@@ -27,7 +27,7 @@ from mulin.core.records.workdays import WorkingCalendar
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 
-FARTHEST = timedelta(days=3 * 366)
+MAX_DUE_DISTANCE = timedelta(days=3 * 366)
 
 
 def clean_due_date(day: date, now: datetime) -> str:
@@ -38,10 +38,10 @@ def clean_due_date(day: date, now: datetime) -> str:
             _("%(day)s已经过去了，请写今天（%(today)s）或以后的日子。")
             % {"day": format_short_date(day, today), "today": format_short_date(today, today)}
         )
-    if day > today + FARTHEST:
+    if day > today + MAX_DUE_DISTANCE:
         raise Refusal(
             _("%(day)s太远了，是不是年份打错了？最远可以写到%(last)s。")
-            % {"day": format_short_date(day, today), "last": format_short_date(today + FARTHEST, today)}
+            % {"day": format_short_date(day, today), "last": format_short_date(today + MAX_DUE_DISTANCE, today)}
         )
     return day.isoformat()
 

@@ -19,7 +19,7 @@ from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter
 from mulin.apps.voice.models import Correction, Evaluation, Matter, Voice, VoiceLink
 from mulin.apps.voice.queries.assessment_deadlines import is_window_over, map_own_deadlines
 from mulin.apps.voice.queries.conflicts_of_interest import is_speaker_in_responsible_unit, is_viewer_in_responsible_unit
-from mulin.apps.voice.queries.voices import has_verified_twin_voice
+from mulin.apps.voice.queries.voices import claims_registered_speaker_identity
 from mulin.apps.voice.rules import deadlines
 from mulin.apps.voice.rules.attachment_roles import ADDITION_RECORDING, EVALUATION_RECORDING
 from mulin.apps.voice.rules.matter import JUDGING, MEETING_LEVEL, Outcome, Phase
@@ -30,7 +30,7 @@ from mulin.core.events import MatterClosed, MatterReopened, MeetingWanted, publi
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.queries import get_community_committee, get_subdistrict_office
 from mulin.core.i18n import language
-from mulin.core.notifications.actions import withdraw_news
+from mulin.core.notifications.actions import cancel_notifications_about
 from mulin.core.records import idempotency
 from mulin.core.records import search as search_index
 from mulin.core.records.audio import ValidatedRecording
@@ -41,7 +41,7 @@ from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal, require
 
 
-def forbid_answer_recorder(ref: str, transition: MatterTransaction) -> None:
+def forbid_evaluation_by_answer_recorder(ref: str, transition: MatterTransaction) -> None:
     """Refuse to let the worker who recorded a unit's answer also record its evaluation."""
     if ref in transition.state.writers:
         raise Refusal(_("这个事项的签收、承诺或办结是您替单位记的，回访请换一位同事来登记。"))
@@ -52,14 +52,14 @@ def _require_may_evaluate(by: Viewer, voice: Voice, transition: MatterTransactio
         raise Refusal(_("办这件事的单位不能评，也不能替人记评议。"))
     if is_speaker_in_responsible_unit(voice, transition.matter, transition.state):
         raise Refusal(_("反映人在办这件事的单位做事，不参加评议。"))
-    forbid_answer_recorder(by.ref, transition)
+    forbid_evaluation_by_answer_recorder(by.ref, transition)
     if is_viewer_in_responsible_unit(by, transition.matter, transition.state):
         raise Refusal(_("办这件事的单位不能评，也不能替人记评议。"))
     own = gate.has_permission(by, "own", voice)
     if how in {Evaluation.How.SLIP, Evaluation.How.CARD}:
         if not own:
             raise Http404
-        if how == Evaluation.How.SLIP and has_verified_twin_voice(voice, transition.matter):
+        if how == Evaluation.How.SLIP and claims_registered_speaker_identity(voice, transition.matter):
             raise Refusal(_("这位反映人还用邻里卡或在窗口说过这件事。请用邻里卡登录，或者凭那一张回执来评。"))
     elif not gate.has_permission(by, "voice.judge", voice):
         raise Http404
@@ -156,7 +156,7 @@ def record_evaluation(
             by=by.ref,
             at=now,
         )
-        withdraw_news(number=voice, about=number, now=now)  # the last of it asks her to judge
+        cancel_notifications_about(number=voice, about=number, now=now)  # the last of it asks her to judge
         if late:
             notifying.withdraw_kept_say(transition.matter, transition.state, voice, now)
         recompute_matter_outcome(transition)

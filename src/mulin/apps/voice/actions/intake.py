@@ -48,7 +48,7 @@ from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal
 
 FIRST_RESPONSE_TIME = timedelta(hours=24)  # a worker turns to a new voice within a day; local default
-OLDEST = timedelta(days=365 * 60)  # nobody remembers further back; a year typed wrong is caught
+MAX_VOICE_AGE = timedelta(days=365 * 60)  # nobody remembers further back; a year typed wrong is caught
 
 
 @dataclass(frozen=True)
@@ -83,13 +83,13 @@ class Speaker:
 ANONYMOUS = Speaker()
 
 
-def _place_code(path: str) -> str:
+def _get_community_code(path: str) -> str:
     """Return the community's code in a place path, or the sub-district's if the path has no community."""
     codes = path.strip("/").split("/")
     return codes[1] if len(codes) > 1 else codes[0]
 
 
-def clean_words(words: str) -> str:
+def clean_voice_text(words: str) -> str:
     """Return a voice's text as it may be stored; refuse an empty one."""
     text = clean_limited_text(words)
     if not text:
@@ -97,9 +97,9 @@ def clean_words(words: str) -> str:
     return text
 
 
-def clean_words_and_time(words: str, heard_at: datetime | None, now: datetime) -> tuple[str, datetime]:
+def clean_voice_text_and_time(words: str, heard_at: datetime | None, now: datetime) -> tuple[str, datetime]:
     """Return a voice's text and the time it was heard, both cleaned for storing."""
-    return clean_words(words), clean_heard_time(heard_at, now)
+    return clean_voice_text(words), clean_heard_time(heard_at, now)
 
 
 def clean_heard_time(heard_at: datetime | None, now: datetime) -> datetime:
@@ -107,7 +107,7 @@ def clean_heard_time(heard_at: datetime | None, now: datetime) -> datetime:
     heard = heard_at or now
     if heard > now + timedelta(minutes=5):
         raise Refusal(_("听到的时间不能在将来。"))
-    if heard < now - OLDEST:
+    if heard < now - MAX_VOICE_AGE:
         raise Refusal(_("听到的时间太早了，请检查年份。"))
     return heard
 
@@ -154,7 +154,7 @@ def record_voice(
     text, heard = (
         (clean_limited_text(words), clean_heard_time(heard_at, now))
         if aloud or name_file
-        else clean_words_and_time(words, heard_at, now)
+        else clean_voice_text_and_time(words, heard_at, now)
     )
     words_public = words_public and bool(text)
     spot = (ProblemLocation(where) if isinstance(where, str) else where).to_voice_fields()
@@ -177,7 +177,7 @@ def record_voice(
             return Receipt(voice, receipts.derive_receipt_secret(earlier, key) if with_slip else "")
         thread = writer.open_thread(
             kind="voice",
-            place_code=_place_code(place.path),
+            place_code=_get_community_code(place.path),
             place_path=place.path,
             state=Voice.State.WAITING,
             year=to_local_date(now).year,
@@ -259,7 +259,7 @@ def add_voice_supplement(
         The recording cannot be kept.
     """
     aloud = recordings.check_recording(recording)
-    text = (clean_limited_text(words) or RECORDING_PLACEHOLDER) if aloud else clean_words(words)
+    text = (clean_limited_text(words) or RECORDING_PLACEHOLDER) if aloud else clean_voice_text(words)
     with write_to_register(by=by, now=now) as writer:
         if idempotency.claim_form_token(key, now=now) is not None:
             return None

@@ -54,7 +54,7 @@ def build_link_payload(
     return facts | marks | ({"gone": True} if voice.state in Voice.GONE else {})
 
 
-def build_limit_payload(end: datetime | None) -> dict[str, str]:
+def build_hotline_deadline_payload(end: datetime | None) -> dict[str, str]:
     """Build the part of a link's payload that holds the voice's hotline deadline; empty without one."""
     return {"limit": end.isoformat()} if end else {}
 
@@ -95,7 +95,7 @@ def attach_voices_to_matter(
     )
     for voice in voices:
         facts = build_link_payload(transition, voice, reason, same, follows=herself and is_speaker_unverified(voice))
-        transition.apply_entry("linked", facts | build_limit_payload(voice.hotline_limit))
+        transition.apply_entry("linked", facts | build_hotline_deadline_payload(voice.hotline_limit))
         notifying.notify_voice_speaker(voice, writer.add_entry(voice.thread, "linked_to", {"matter": number}), writer)
     create_voice_links(transition.matter, voices, by=writer.by, now=writer.now, reason=reason)
     Thread.objects.filter(pk__in=[voice.thread_id for voice in voices]).update(

@@ -20,7 +20,7 @@ from mulin.apps.voice.actions.deadlines import (
 from mulin.apps.voice.actions.evaluations import recompute_matter_outcome
 from mulin.apps.voice.actions.intake import lock_voice
 from mulin.apps.voice.actions.linking import (
-    build_limit_payload,
+    build_hotline_deadline_payload,
     build_link_payload,
     build_unlink_payload,
     find_repeat_speakers,
@@ -41,7 +41,7 @@ from mulin.core.records.models import Thread
 from mulin.core.records.writing import EntryData, write_to_register
 from mulin.core.refusals import Refusal
 
-DATED = frozenset({Phase.PROMISED, Phase.PLANNED})
+PHASES_WITH_DUE_DATE = frozenset({Phase.PROMISED, Phase.PLANNED})
 
 
 def _move_voice_links(
@@ -63,7 +63,7 @@ def _list_voices_by_number(numbers: Sequence[str]) -> list[Voice]:
 def _forbid_merge_losing_commitment(away: MatterTransaction, home: MatterTransaction, now: datetime) -> None:
     """Refuse a merge that would hide a missed date, postpone one, or drop a commitment that a meeting resolved."""
     state, other, into = away.state, home.state, home.matter.thread.number
-    if state.phase not in DATED or (due := state.own_due) is None:
+    if state.phase not in PHASES_WITH_DUE_DATE or (due := state.own_due) is None:
         return
     resolved = {
         line.payload["id"]
@@ -72,7 +72,7 @@ def _forbid_merge_losing_commitment(away: MatterTransaction, home: MatterTransac
     }
     if any(one.id in resolved for one in state.open_promises):
         raise Refusal(_("这件事上有会上定下、还没办完的承诺，不能并走。可以把 %(into)s 并进这一件。") % {"into": into})
-    if (other.own_due is None or due < other.own_due) and (other.phase in DATED or due <= now):
+    if (other.own_due is None or due < other.own_due) and (other.phase in PHASES_WITH_DUE_DATE or due <= now):
         raise _build_postponement_refusal(due, into)
 
 
@@ -108,7 +108,7 @@ def merge_matters(*, number: str, into: str, by: Viewer, now: datetime, reason: 
         same = find_repeat_speakers(home, [row for row in voices if row.thread.number not in follow])
         for row in voices:
             facts = build_link_payload(home, row, reason.strip(), same, follows=row.thread.number in follow)
-            home.apply_entry("linked", facts | build_limit_payload(away.state.limits.get(row.thread.number)))
+            home.apply_entry("linked", facts | build_hotline_deadline_payload(away.state.limits.get(row.thread.number)))
         # Checked only after linking, because an older voice may just have brought the surviving matter's deadline
         # forward.
         if due and home.state.due and home.state.phase in UNANSWERED and due < home.state.due:

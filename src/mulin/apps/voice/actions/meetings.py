@@ -179,7 +179,7 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
         return
     with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
         transition = lock_matter(writer, home)
-        evaluations.forbid_answer_recorder(event.by, transition)
+        evaluations.forbid_evaluation_by_answer_recorder(event.by, transition)
         wrote = any(ref in transition.state.writers for ref in event.logins)
         if wrote or is_person_in_responsible_unit(event.person, transition.matter, transition.state):
             raise Refusal(_("这位在办这件事的单位做事，或者替单位记过答复，不参加评议。"))

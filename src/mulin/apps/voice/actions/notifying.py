@@ -78,7 +78,7 @@ def _describe_step(line: EntryData) -> str:
     return _join_sentences(_describe_step_parts(line))
 
 
-def _build_details(lines: Sequence[EntryData], title: str, link: str) -> MessageDetails:
+def _build_notification_details(lines: Sequence[EntryData], title: str, link: str) -> MessageDetails:
     """Build a notification's short form from the entries' headlines, with their detail texts as its note."""
     steps = [_describe_step_parts(line) for line in lines]
     news, note = (_join_sentences(parts).removesuffix("。") for parts in zip(*steps, strict=True))
@@ -107,7 +107,7 @@ def _list_matter_voices(matter: int) -> list[Voice]:
     return list(ACTIVE_VOICES.filter(links__matter_id=matter, links__undone_at=None))
 
 
-def _remove_request_to_assess(number: str) -> None:
+def _remove_evaluation_request(number: str) -> None:
     """Remove the request to evaluate from a matter's unsent notifications, keeping the unit's report in them."""
     rows = list(Notification.objects.filter(about=number, done_at=None, text__contains=REQUEST))
     for row in rows:
@@ -124,7 +124,7 @@ def _list_kept_say_messages(matter: Matter) -> QuerySet[Notification]:
 def withdraw_kept_say(matter: Matter, state: MatterState, voice: str, now: datetime) -> None:
     """Stop telling a speaker that she may still assess, under whichever of her voices the message waits."""
     hers = [one for one in state.voices if state.get_speaker_key(one) == state.get_speaker_key(voice)]
-    delivery_records.lapse_waiting(_list_kept_say_messages(matter).filter(number__in=hers), now)
+    delivery_records.expire_pending_notifications(_list_kept_say_messages(matter).filter(number__in=hers), now)
 
 
 def notify_of_kept_say(matter: Matter, state: MatterState, now: datetime) -> None:
@@ -157,9 +157,9 @@ def notify_matter_speakers(matter: Matter, said: Sequence[EntryData], writer: Re
         return
     verbs = {line.verb for line in told}
     if verbs & ENDS_ASSESSMENT:
-        _remove_request_to_assess(matter.thread.number)
+        _remove_evaluation_request(matter.thread.number)
     if "reopened" in verbs:
-        delivery_records.lapse_waiting(_list_kept_say_messages(matter), writer.now)
+        delivery_records.expire_pending_notifications(_list_kept_say_messages(matter), writer.now)
     voices = _list_matter_voices(matter.pk)
     followers = following.list_thread_followers(matter.thread.number) if matter.thread.public else []
     if not voices and not followers:
@@ -167,7 +167,7 @@ def notify_matter_speakers(matter: Matter, said: Sequence[EntryData], writer: Re
     with translation.override("zh-hans"):
         text = _("“%(title)s”：%(steps)s") % {"title": matter.title, "steps": "".join(map(_describe_step, told))}
         link = reverse("voice:thread", args=[matter.thread.number]) if matter.thread.public else ""
-        details = _build_details(told, matter.title, link)
+        details = _build_notification_details(told, matter.title, link)
     speakers = build_speaker_drafts(voices)
     hers = replace(details, kind=ASSESSMENT.name) if verbs & OPENS_ASSESSMENT else details
     notifications.queue_notifications(
@@ -184,7 +184,7 @@ def notify_voice_speaker(voice: Voice, line: EntryData, writer: RegisterWriter) 
     """Notify one speaker of a new entry on the voice itself."""
     with translation.override("zh-hans"):
         text = _("您说的事：%(step)s凭回执能看全部。") % {"step": _describe_step(line)}
-        details = _build_details([line], "", reverse("voice:slip", args=[voice.thread.number]))
+        details = _build_notification_details([line], "", reverse("voice:slip", args=[voice.thread.number]))
     number = voice.thread.number
     notifications.queue_notifications(
         app=APP, about=number, text=text, drafts=build_speaker_drafts([voice]), now=writer.now, details=details

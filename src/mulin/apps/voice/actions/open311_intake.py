@@ -61,7 +61,7 @@ def compute_request_fingerprint(fields: Mapping[str, Sequence[str]]) -> str:
 
 def validate_open311_request(*, sent: Open311Request, now: datetime) -> None:
     """Raise the refusal that recording an Open311 request would raise, without writing anything."""
-    intake.clean_words_and_time(sent.said, None, now)
+    intake.clean_voice_text_and_time(sent.said, None, now)
 
 
 def record_open311_request(*, sent: Open311Request, key: ApiKey, now: datetime) -> tuple[Receipt, bool]:

@@ -41,7 +41,10 @@ def _notify_petitioner(voice: Voice, text: str, now: datetime) -> None:
 
 
 def _clean_recused_staff(voice: Voice, refs: Iterable[str], now: datetime) -> str:
-    named, handlers = set(refs), queries.list_staff_with_permission(voice, queries.HANDLE, to_local_date(now))
+    named, handlers = (
+        set(refs),
+        queries.list_staff_with_permission(voice, queries.HANDLE_PERMISSION, to_local_date(now)),
+    )
     # At least one member of the office must remain to handle the petition.
     require(not handlers or handlers.keys() - named, _("街道办的人都回避，就没有人能办了。请转给上一级信访部门。"))
     return " ".join(sorted(named))
@@ -80,7 +83,7 @@ def _lock_petition(number: str, by: Viewer) -> Petition:
     voice = lock_voice(number)
     row = get_object_or_404(Petition, voice=voice)
     row.voice = voice
-    gate.require_permission(by, queries.HANDLE, row)
+    gate.require_permission(by, queries.HANDLE_PERMISSION, row)
     require_active_voice(voice)
     return row
 

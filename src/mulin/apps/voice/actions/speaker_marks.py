@@ -21,7 +21,7 @@ LINKS = Prefetch(
         "voice__thread", "same_as__thread"
     ),
 )
-CHANGING = frozenset({"opened", "linked", "unlinked", "unmerged", "delivered", "explained", "reopened"})
+SPEAKER_CHANGING_VERBS = frozenset({"opened", "linked", "unlinked", "unmerged", "delivered", "explained", "reopened"})
 _SPEAKERS = Voice.objects.values_list(
     *("thread__number", "state", "speaker__uuid", "speaker__name_key", "speaker__phone", "speaker_group__uuid"),
     *("speaker_name", "speaker_phone"),

@@ -29,7 +29,7 @@ from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal
 
 LONGEST_NUMBER = 60
-FARTHEST = timedelta(days=366)  # from now, either way: a year typed wrong is caught
+MAX_DEADLINE_DISTANCE = timedelta(days=366)  # from now, either way: a year typed wrong is caught
 
 
 @dataclass(frozen=True)
@@ -51,9 +51,15 @@ def _check_ticket(ticket: HotlineTicket, now: datetime, voice: Voice | None = No
         raise Refusal(_("交办时间不能在将来。"))
     if ticket.due_at and ticket.handed_at and ticket.due_at <= ticket.handed_at:
         raise Refusal(_("热线时限比交办时间还早，请对着工单再看一遍。"))
-    if ticket.due_at and abs(ticket.due_at - now) > FARTHEST and not (voice and voice.ticket_due_at == ticket.due_at):
+    if (
+        ticket.due_at
+        and abs(ticket.due_at - now) > MAX_DEADLINE_DISTANCE
+        and not (voice and voice.ticket_due_at == ticket.due_at)
+    ):
         raise Refusal(_("热线时限离今天有一年多，是不是年份打错了？"))
-    others = Voice.objects.filter(ticket=number, recorded_at__gt=now - FARTHEST).exclude(state__in=Voice.GONE)
+    others = Voice.objects.filter(ticket=number, recorded_at__gt=now - MAX_DEADLINE_DISTANCE).exclude(
+        state__in=Voice.GONE
+    )
     if not (voice and voice.ticket == number) and others.exists():
         raise Refusal(_("工单 %(ticket)s 已经登记过了，请按工单号搜索。") % {"ticket": number})
     return number
@@ -99,7 +105,7 @@ def record_ticket(
     return voice
 
 
-def _save_with_clock(
+def _save_and_update_deadline(
     writer: RegisterWriter, voice: Voice, held: MatterTransaction | None, was: datetime | None
 ) -> None:
     """Save a voice and update its own or its matter's deadline to follow the hotline's."""
@@ -136,7 +142,7 @@ def correct_ticket(*, number: str, ticket: HotlineTicket, by: Viewer, now: datet
             if voice.thread.kind == "voice":
                 writer.update_thread(voice.thread, place_path=voice.place_path)
         writer.add_entry(voice.thread, "ticket_noted", {})
-        _save_with_clock(writer, voice, held, was)
+        _save_and_update_deadline(writer, voice, held, was)
         if concealing:
             speakers.refresh_matter_speakers([voice], writer)
             search_index.refresh_search_index(search.VOICE, [voice.pk])
@@ -161,7 +167,7 @@ def save_ticket_reply(*, number: str, text: str, by: Viewer, now: datetime, key:
             writer.add_entry(
                 voice.thread,
                 TICKET_REPLY_SAVED,
-                {"text": store_sealed_text(intake.clean_words(text))[1]} if text.strip() else {},
+                {"text": store_sealed_text(intake.clean_voice_text(text))[1]} if text.strip() else {},
             )
             idempotency.store_form_token_result(key, number)
     return voice
@@ -175,5 +181,5 @@ def mark_ticket_replied(*, number: str, by: Viewer, now: datetime, replied: bool
         if replied != (voice.replied_at is not None):
             was, voice.replied_at = voice.hotline_limit, now if replied else None
             writer.add_entry(voice.thread, "ticket_replied" if replied else "ticket_reply_taken_back", {})
-            _save_with_clock(writer, voice, held, was)
+            _save_and_update_deadline(writer, voice, held, was)
     return voice

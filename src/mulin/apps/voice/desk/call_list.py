@@ -16,7 +16,11 @@ from mulin.apps.voice.desk.deadlines import build_deadline_cell
 from mulin.apps.voice.desk.list_filters import build_place_filter
 from mulin.apps.voice.forms.evaluations import SATISFACTION_CHOICES
 from mulin.apps.voice.queries import voices
-from mulin.apps.voice.queries.call_list import list_callable_now, list_evaluations_recorded_today, list_speakers_to_call
+from mulin.apps.voice.queries.call_list import (
+    list_evaluations_recorded_today,
+    list_speakers_callable_now,
+    list_speakers_to_call,
+)
 from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
 from mulin.apps.voice.table import iter_call_list_rows
 from mulin.core.gate import Viewer
@@ -54,7 +58,7 @@ def _build_attempts_cell(voice: Any) -> Cell:
     return Cell(text, note=_("%(when)s 没人接") % {"when": format_deadline(voice.rung_at)} if voice.rung_at else "")
 
 
-def _build_columns(viewer: Viewer, now: datetime) -> list[Column]:
+def _build_call_list_columns(viewer: Viewer, now: datetime) -> list[Column]:
     def build_call_cell(voice: Any) -> Cell:
         if not voice.telephone:
             return Cell(note=_("没有留电话"))
@@ -92,7 +96,7 @@ def list_follow_up_calls(request: Request) -> HttpResponse:
         title=_("回访"),
         subtitle=_("单位办结以后，问反映人是否解决"),
         rows=rows.select_related("speaker_group", "spoken_by"),
-        columns=_build_columns(viewer, now),
+        columns=_build_call_list_columns(viewer, now),
         views=[ListTab(_("待回访")), *(ListTab(tries[name][0], f"?tried={name}") for name in ("none", "later"))],
         filters=[
             SearchFilter(_("姓名、事项或编号"), ["speaker__name", "open_name", "about", "thread__number"]),
@@ -112,7 +116,7 @@ def list_follow_up_calls(request: Request) -> HttpResponse:
     )
     context = {
         "calls": voices.list_open_call_requests(viewer)[:MAX_SIDE_ROWS],
-        "first": list_callable_now(viewer, now=now).first(),
+        "first": list_speakers_callable_now(viewer, now=now).first(),
         "judged": list_evaluations_recorded_today(viewer, now=now)[:MAX_SIDE_ROWS],
         "satisfaction": ["", *(word for _mark, word in reversed(SATISFACTION_CHOICES))],
     }

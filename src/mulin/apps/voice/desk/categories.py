@@ -61,7 +61,7 @@ def _build_accuracy_rows(rows: list[Category], table: dict[tuple[str, str], int]
     ]
 
 
-def _list_confused_pairs(table: dict[tuple[str, str], int]) -> list[tuple[str, str, int]]:
+def _list_confused_categories(table: dict[tuple[str, str], int]) -> list[tuple[str, str, int]]:
     wrong = sorted(((n, pair) for pair, n in table.items() if pair[0] != pair[1]), key=lambda one: (-one[0], one[1]))
     return [
         (categories.get_category_name(truth), categories.get_category_name(said), n)
@@ -105,7 +105,7 @@ def list_matter_categories(request: Request) -> HttpResponse:
     context = {
         "versions": versions,
         "current": current,
-        "pairs": _list_confused_pairs(table),
+        "pairs": _list_confused_categories(table),
         "corrections": [
             (row, categories.get_category_name(row.was), categories.get_category_name(row.category))
             for row in corrected.order_by("-at", "-pk")[:CORRECTIONS]

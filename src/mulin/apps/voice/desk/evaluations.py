@@ -19,7 +19,7 @@ from mulin.apps.voice.forms import StaffEvaluationForm, WordsForm, build_words_f
 from mulin.apps.voice.forms.evaluations import CallAttemptForm
 from mulin.apps.voice.models import CallRequest, Evaluation, Matter, Voice
 from mulin.apps.voice.queries import history, voices
-from mulin.apps.voice.queries.call_list import find_recently_listed_voice, list_callable_now
+from mulin.apps.voice.queries.call_list import find_recently_listed_voice, list_speakers_callable_now
 from mulin.apps.voice.queries.conflicts_of_interest import list_voices_for_follow_up, map_voices_to_people
 from mulin.apps.voice.queries.matters import ROWS, list_linked_voices
 from mulin.apps.voice.queries.timeline import build_thread_history
@@ -54,7 +54,7 @@ def _redirect_to_next_call(request: Request) -> HttpResponse:
     A number is shown only to a POST, so the redirect preserves the request.
     """
     if request.POST.get("back") == IN_TURN:
-        for voice in list_callable_now(request.viewer, now=timezone.now())[:ROWS]:
+        for voice in list_speakers_callable_now(request.viewer, now=timezone.now())[:ROWS]:
             if not _find_reason_not_to_call(voice):
                 return redirect("voice:phone", voice.thread.number, preserve_request=True)
         messages.info(request, _("现在能打的都打过了。"))
@@ -163,7 +163,7 @@ def show_speaker_phone(request: Request, number: str) -> HttpResponse:
     ):
         shown = {"voice": voice, "digits": digits, "call": call, "form": _build_call_action(request, call).form()}
         response = render(request, "voice/phone.html", shown)
-    elif voices.find_keys_awaiting_evaluation([voice]):
+    elif voices.find_voice_ids_awaiting_evaluation([voice]):
         form = StaffEvaluationForm(initial={"how": Evaluation.How.PHONE})
         form.fields["solved"].widget.attrs["autofocus"] = request.POST.get("back") == IN_TURN
         asked = _build_follow_up_context(request, voice, form, CallAttemptForm(prefix="rung"))

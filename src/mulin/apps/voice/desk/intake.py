@@ -24,7 +24,11 @@ from mulin.apps.voice.forms import IntakeForm
 from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.paper import build_receipt_disclosure, build_receipt_url, render_receipts_pdf
 from mulin.apps.voice.queries import voices
-from mulin.apps.voice.queries.paper_forms import format_receipt_address, get_receipt_subjects, sort_for_delivery
+from mulin.apps.voice.queries.paper_forms import (
+    format_receipt_address,
+    get_receipt_subjects,
+    sort_receipts_for_delivery,
+)
 from mulin.apps.voice.queries.similar import MAX_TYPED_CHARACTERS, find_similar_items
 from mulin.core import gate
 from mulin.core.exports.disclosure import render_printout
@@ -241,7 +245,10 @@ def _serve_reprint(request: Request, stack: uuid.UUID) -> HttpResponse:
         raise Http404
 
     def reprint_receipts(form: ReprintForm) -> HttpResponse:
-        wanted, key = sort_for_delivery(numbers, named_only=form.cleaned_data["named_only"]), form.cleaned_data["key"]
+        wanted, key = (
+            sort_receipts_for_delivery(numbers, named_only=form.cleaned_data["named_only"]),
+            form.cleaned_data["key"],
+        )
         if not wanted:
             raise Refusal(_("这几张都是匿名的，没有要印的。"))
         made = receipts.issue_receipts_for_printing(
@@ -273,7 +280,7 @@ def print_voice_receipts(request: Request) -> HttpResponse:
     if not numbers:
         raise Http404
     named_only = "named_only" in request.POST
-    numbers = sort_for_delivery(
+    numbers = sort_receipts_for_delivery(
         (number.replace("\x00", "") for number in numbers[: voices.MAX_BATCH_SIZE]), named_only=named_only
     )
     if named_only and not numbers:

@@ -85,7 +85,7 @@ def build_assign_form(matter: Matter, *sent: Any) -> forms.Form:
 
 def build_handover_form(matter: Matter, *sent: Any) -> forms.Form:
     """Build the form for handing a matter over to another unit (转派)."""
-    return matter_handling.HandOverForm(
+    return matter_handling.MatterHandoverForm(
         *sent, units=[one for one in list_units_for_place(matter.place_path) if one != matter.holder]
     )
 

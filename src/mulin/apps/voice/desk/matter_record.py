@@ -54,7 +54,7 @@ def _list_history_tabs(
     return tabs if len(tabs) > 1 else [], parts[shown][1]
 
 
-def _build_context(request: Request, matter: Matter, turn: NextStep, now: datetime) -> dict[str, Any]:
+def _build_matter_context(request: Request, matter: Matter, turn: NextStep, now: datetime) -> dict[str, Any]:
     viewer = request.viewer
     staff = viewer.can("voice.read", matter.place_path)
     voices, lines = list_linked_voices(matter), build_thread_history(matter.thread)
@@ -149,7 +149,7 @@ def _serve_matter(request: Request, number: str, what: str, name: str) -> HttpRe
         template="voice/matter_desk.html",
         group_post=number if staff else "",
         facts="voice/matter_side.html",
-        context=lambda: _build_context(request, matter, turn, now),
+        context=lambda: _build_matter_context(request, matter, turn, now),
     )
     links = [
         Link(_("打印派工单"), reverse("voice:carried", args=[number]), "printer", tidy, frequent=staff),

@@ -44,7 +44,7 @@ from mulin.core.registry import Registry
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 
-SHOWN = 20
+MAX_RECENT_SHEETS = 20
 Reader = Callable[[Request, str], HttpResponse | None]
 _readers: Registry[str, Reader] = Registry()
 
@@ -85,7 +85,7 @@ def look_up_paper_form(request: Request) -> HttpResponse:
                 if (elsewhere := reader(request, text)) is not None:
                     return elsewhere
             return redirect("voice:sheet", code=queries.get_sheet_by_code(text, viewer).code)
-    typed = queries.list_recently_typed_sheets(viewer)[:SHOWN]
+    typed = queries.list_recently_typed_sheets(viewer)[:MAX_RECENT_SHEETS]
     context = {
         "form": form,
         "blank_form": PrintSheetsForm(communities=list_recordable_communities(viewer)),

@@ -26,7 +26,7 @@ from mulin.core.forms.fields import MomentField
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import to_local_time
 from mulin.core.parsing.chats import ChatMessage, parse_chat_messages
-from mulin.core.parsing.sign_up_lines import read_party
+from mulin.core.parsing.sign_up_lines import parse_sign_up_line
 from mulin.core.people import disambiguation
 from mulin.core.people.models import Person
 from mulin.core.people.pasted_lines import match_signups_to_residents
@@ -80,7 +80,9 @@ class ChatForm(PasteForm):
         said = parse_chat_messages(self.pasted, to_local_time(now))
         within = str((self.data or self.initial).get("community", "")).replace("\x00", "")
         matches = (
-            match_signups_to_residents([read_party(message.name) for message in said], within, viewer) if said else []
+            match_signups_to_residents([parse_sign_up_line(message.name) for message in said], within, viewer)
+            if said
+            else []
         )
         keys = [_build_source_key(message) for message in said]
         earlier = gate.filter_visible(Voice.objects.filter(source_key__in=keys), viewer, "read")
@@ -124,7 +126,7 @@ class ChatForm(PasteForm):
         return self.cleaned_data[row.fields[name].name] if name in row.fields else None
 
 
-def _record_reports(form: ChatForm, by: Viewer, now: datetime) -> list[str]:
+def _record_ticked_messages(form: ChatForm, by: Viewer, now: datetime) -> list[str]:
     """Record all ticked chat messages as voices, or none, and return their numbers."""
     data, numbers, reports = form.cleaned_data, [], form.list_reports()
     require(reports, _("还没有勾选。请勾出要登记的消息。"))
@@ -152,7 +154,7 @@ def _record_reports(form: ChatForm, by: Viewer, now: datetime) -> list[str]:
 
 
 @declare_page_access(verb="voice.record", post=True)
-def paste_chat(request: Request) -> HttpResponse:
+def paste_group_chat(request: Request) -> HttpResponse:
     """Let a worker paste a group chat, tick messages and record them as voices, then return to the intake page."""
     by, now = request.viewer, timezone.now()
     subject = ActionSubject(title=_("登记诉求"), url=reverse("voice:intake"))
@@ -163,7 +165,7 @@ def paste_chat(request: Request) -> HttpResponse:
     def preview_or_record(form: ChatForm) -> HttpResponse | None:
         data = form.cleaned_data
         if form.is_previewed:
-            numbers = _("、").join(_record_reports(form, by, now))
+            numbers = _("、").join(_record_ticked_messages(form, by, now))
             messages.success(request, _("已登记，编号 %(number)s。") % {"number": numbers})
             return None
         preview = build_form(pasted=data["text"], initial={"community": data["community"].path})

@@ -47,7 +47,7 @@ from mulin.core.workbench import (
     serve_record,
 )
 
-ASIDE = "aside"
+RECUSE_ACTION = "aside"
 
 
 def _describe_petition_stage(row: Petition) -> str:
@@ -58,7 +58,7 @@ def _build_petition_due_cell(row: Petition) -> Cell:
     return build_due_cell(None if row.withdrawn else row.due_on, timezone.localdate())
 
 
-@declare_page_access(verb=queries.HANDLE)
+@declare_page_access(verb=queries.HANDLE_PERMISSION)
 def list_petitions(request: Request) -> HttpResponse:
     """List the petitions that the viewer may handle."""
     rows = queries.list_handled_petitions(request.viewer)
@@ -112,7 +112,7 @@ def register_voice_as_petition(request: Request, number: str) -> HttpResponse:
 
     def save_petition(form: RecusalForm) -> str:
         row = actions.receive_petition(number=number, by=viewer, now=now, **form.cleaned_data)
-        handles = gate.has_permission(viewer, queries.HANDLE, row)
+        handles = gate.has_permission(viewer, queries.HANDLE_PERMISSION, row)
         return reverse("voice:petition_desk", args=[number]) if handles else reverse("voice:pile")
 
     action = Action(
@@ -155,7 +155,9 @@ def _build_petition_actions(
         for verb, form in STEPS.items()
     }
     form = partial(RecusalForm, staff=staff)
-    return steps | {ASIDE: Action(RecusalForm.title, recuse_staff, form, offered=not row.withdrawn, icon="eye-off")}
+    return steps | {
+        RECUSE_ACTION: Action(RecusalForm.title, recuse_staff, form, offered=not row.withdrawn, icon="eye-off")
+    }
 
 
 def _build_petition_timeline(row: Petition, letters: Sequence[queries.PetitionLetter]) -> list[TimelineItem]:
@@ -171,10 +173,10 @@ def _build_petition_timeline(row: Petition, letters: Sequence[queries.PetitionLe
     return items[::-1]
 
 
-@declare_page_access(verb=queries.HANDLE, post=True)
+@declare_page_access(verb=queries.HANDLE_PERMISSION, post=True)
 def show_petition(request: Request, number: str) -> HttpResponse:
     """Show a petition's file to staff, with the actions for its next steps."""
-    row = get_petition_or_404(request.viewer, number, queries.HANDLE)
+    row = get_petition_or_404(request.viewer, number, queries.HANDLE_PERMISSION)
     file = build_petition_context(row)
     staff = queries.list_staff_with_permission(row.voice, "voice.read", file["today"])
     aside = [staff.pop(ref) for ref in row.aside.split() if ref in staff]

@@ -125,7 +125,7 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
     )
 
 
-def _build_columns(replies: dict[int, HotlineReply], now: datetime) -> list[Column]:
+def _build_ticket_columns(replies: dict[int, HotlineReply], now: datetime) -> list[Column]:
     def build_words_cell(voice: Voice) -> Cell:
         text = Truncator(voice.mask_confidential_caller(voice.words.text)).chars(60) or _("原话已删除")
         tags = ((_("保密"), "plum"),) if voice.confidential else ()
@@ -177,7 +177,7 @@ def list_hotline_tickets(request: Request) -> HttpResponse:
         title=_("热线工单"),
         subtitle=_("12345 等热线交办的诉求"),
         rows=rows,
-        columns=_build_columns(replies, now),
+        columns=_build_ticket_columns(replies, now),
         prepare=load_replies,
         views=[
             ListTab(_("全部")),

@@ -22,13 +22,13 @@ from mulin.apps.voice.desk.matter_export import build_matter_export
 from mulin.apps.voice.forms import UnitVoiceForm
 from mulin.apps.voice.models import Channel
 from mulin.apps.voice.queries import rates, voices
-from mulin.apps.voice.queries.cached_counts import cache_count
+from mulin.apps.voice.queries.cached_counts import get_cached_count
 from mulin.apps.voice.queries.matter_filters import STATES, match_matter_state
 from mulin.apps.voice.queries.matters import ROWS
 from mulin.apps.voice.queries.unit import (
     count_unit_matters,
     list_active_unit_matters,
-    list_offered_and_escalated,
+    list_offered_and_escalated_matters,
     list_unit_call_requests,
     list_unit_matters,
     list_units_by_uuid,
@@ -63,7 +63,7 @@ def show_unit_home(request: Request) -> HttpResponse:
     least = rates.get_minimum_sample_on(to_local_date(now))
     with pin_register_head(get_register_head()):
         counts = count_unit_matters(units, now=now)
-        three = cache_count(lambda: rates.compute_rates(narrow, now=now, least=least), narrow, least, now=now)
+        three = get_cached_count(lambda: rates.compute_rates(narrow, now=now, least=least), narrow, least, now=now)
     listing = Listing(
         title=_("本单位事项"),
         subtitle=groups[0].title if groups else "",
@@ -89,7 +89,7 @@ def show_unit_home(request: Request) -> HttpResponse:
         empty=_("现在没有在办的事项"),
     )
     clocks = list_active_unit_matters(units).filter(due_at__gt=now).values_list("due_at", "clock_start")
-    offered, climbed = list_offered_and_escalated(units=units, uuids=viewer.groups)
+    offered, climbed = list_offered_and_escalated_matters(units=units, uuids=viewer.groups)
     context = {
         "warnings": sum(classify_deadline(end, start=start, now=now) is DeadlineNearness.SOON for end, start in clocks),
         # Its own matters are the rows of this list.

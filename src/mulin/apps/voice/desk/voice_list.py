@@ -104,7 +104,7 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
     return {name: bulk for name, (verb, bulk) in offered.items() if by.can_somewhere(verb)}
 
 
-def _redirect_to_joint_opening(_request: Request, rows: Sequence[Voice]) -> HttpResponse:
+def _redirect_to_open_one_matter(_request: Request, rows: Sequence[Voice]) -> HttpResponse:
     """Redirect to the oldest ticked voice's form for opening a matter, with the others ticked to join it."""
     first, *rest = (row.thread.number for row in sorted(rows, key=lambda row: row.pk))
     query = {"do": "open", "together": rest[: voices.MAX_NUMBERS_IN_URL]}
@@ -134,7 +134,7 @@ def _print_voices(_request: Request, rows: Sequence[Voice]) -> HttpResponse:
 
 
 PAGES = {
-    "open": _redirect_to_joint_opening,
+    "open": _redirect_to_open_one_matter,
     "slips": _show_receipt_print_page,
     "print": _print_voices,
 }  # bulk buttons without a form

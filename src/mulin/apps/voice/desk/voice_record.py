@@ -48,7 +48,7 @@ def _find_linked_matter(voice: Voice) -> Matter | None:
     return None if voice.state == Voice.State.WAITING else linked.first()
 
 
-def _build_context(viewer: Viewer, voice: Voice, matter: Matter | None, now: datetime) -> dict[str, Any]:
+def _build_voice_context(viewer: Viewer, voice: Voice, matter: Matter | None, now: datetime) -> dict[str, Any]:
     stands = voice.state != Voice.State.MISTAKE  # else there is nobody to ring and no slip to hand out
     lines = [line for line in build_thread_history(voice.thread, unabridged=True) if line.verb in VOICE_EVENT_TYPES]
     answer = read_direct_answer(voice) if voice.state == Voice.State.ANSWERED else ""
@@ -80,7 +80,7 @@ def build_voice_record(viewer: Viewer, voice: Voice, now: datetime, **more: Any)
         group_post=number,
         facts="voice/voice_side.html",
         dated=voice,
-        context=lambda: _build_context(viewer, voice, _find_linked_matter(voice), now) | more,
+        context=lambda: _build_voice_context(viewer, voice, _find_linked_matter(voice), now) | more,
     )
 
 

@@ -107,7 +107,7 @@ class OpenMatterForm(TokenForm):
         return data
 
 
-class HandOverForm(TokenForm):
+class MatterHandoverForm(TokenForm):
     """A form for choosing the unit that is asked to take a matter over."""
 
     unit = UnitField(empty=_("请选一家"))

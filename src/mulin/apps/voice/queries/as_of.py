@@ -29,7 +29,7 @@ from django.db.models.fields.json import KeyTextTransform
 from django.db.models.functions import Cast, Coalesce, Greatest
 
 from mulin.apps.voice.models import Evaluation, Matter, Round
-from mulin.apps.voice.queries.cached_counts import cache_count
+from mulin.apps.voice.queries.cached_counts import get_cached_count
 from mulin.apps.voice.rules.matter import LIVE, fold_matter_entries
 from mulin.apps.voice.rules.rounds import SATISFIED_THRESHOLD
 from mulin.apps.voice.rules.state import RoundResult
@@ -99,12 +99,12 @@ def select_voice_place_at(until: datetime) -> Combinable:
     return Coalesce(_select_first_payload_value(gone, "from"), F("place_path"), output_field=CharField())
 
 
-def find_overdue_at(until: datetime) -> OverdueByThread:
+def find_overdue_matters_at(until: datetime) -> OverdueByThread:
     """Return the deadline and holder of each matter overdue at a moment, by thread, folded from its entries."""
-    return find_overdue_at_each([until])[0]
+    return find_overdue_matters_at_each([until])[0]
 
 
-def find_overdue_at_each(ends: Sequence[datetime]) -> list[OverdueByThread]:
+def find_overdue_matters_at_each(ends: Sequence[datetime]) -> list[OverdueByThread]:
     """Return the overdue matters at each of several moments, reading the entries once."""
     # The entries are read only if some moment is missing from the cache, and then once for all moments.
     together = cache(lambda: _fold_overdue_matters(ends))
@@ -112,7 +112,7 @@ def find_overdue_at_each(ends: Sequence[datetime]) -> list[OverdueByThread]:
     def get_overdue_at(until: datetime) -> OverdueByThread:
         return together()[until]
 
-    return [cache_count(partial(get_overdue_at, until), "late with", until, now=until) for until in ends]
+    return [get_cached_count(partial(get_overdue_at, until), "late with", until, now=until) for until in ends]
 
 
 def _fold_overdue_matters(ends: Sequence[datetime]) -> dict[datetime, OverdueByThread]:
@@ -131,7 +131,7 @@ def _fold_overdue_matters(ends: Sequence[datetime]) -> dict[datetime, OverdueByT
 
 def restore_overdue_state(rows: Iterable[Matter], until: datetime) -> list[Matter]:
     """Give overdue matters, in memory, the holder and deadline they had at a moment; longest overdue first."""
-    since = find_overdue_at(until)
+    since = find_overdue_matters_at(until)
     found = sorted(rows, key=lambda row: (since[row.thread_id][0], row.pk))
     moved = {since[row.thread_id][1] for row in found if since[row.thread_id][1] != str(row.holder.uuid)}
     former = {str(group.uuid): group for group in Group.objects.filter(uuid__in=moved)}

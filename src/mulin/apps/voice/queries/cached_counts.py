@@ -15,12 +15,12 @@ from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.matter import Phase
 from mulin.core.records.queries import get_register_head
 
-SECONDS = 60
+CACHE_SECONDS = 60
 Sums = TypeVar("Sums")
 SETTLED_SECONDS = 3600
 
 
-def cache_count(count: Callable[[], Sums], *asked: object, now: datetime) -> Sums:
+def get_cached_count(count: Callable[[], Sums], *asked: object, now: datetime) -> Sums:
     """Return the result of `count`, cached for the current minute, register head and the repr of `asked`.
 
     Only lateness changes without an entry, so a new entry shows at once and lateness within a minute.
@@ -30,7 +30,7 @@ def cache_count(count: Callable[[], Sums], *asked: object, now: datetime) -> Sum
     found: Sums | None = cache.get(key)
     if found is None:
         found = count()
-        cache.set(key, found, SECONDS)
+        cache.set(key, found, CACHE_SECONDS)
     return found
 
 

@@ -35,7 +35,7 @@ def list_speakers_to_call(viewer: Viewer, *, now: datetime) -> QuerySet[Voice]:
     return rows.order_by(turn, "links__matter__window_ends", F("tries").asc(nulls_first=True), "pk")
 
 
-def list_callable_now(viewer: Viewer, *, now: datetime) -> QuerySet[Voice]:
+def list_speakers_callable_now(viewer: Viewer, *, now: datetime) -> QuerySet[Voice]:
     """Return the speakers whom the viewer can call now: with a number, due, and not recorded by the viewer."""
     rested = Q(ring_at=None) & (Q(rung_at=None) | Q(rung_at__lte=now - RETRY_DELAY))
     has_number = ~Q(speaker_phone="") | Q(speaker__phone__gt="") | Q(spoken_by__phone__gt="")

@@ -35,7 +35,7 @@ from mulin.core.records.models import Thread
 from mulin.core.records.queries import annotate_register_head
 
 ROWS = 20
-NUMBER = re.compile(r"[A-Za-z]{2,8}-\d")  # how a register number begins
+REGISTER_NUMBER_START = re.compile(r"[A-Za-z]{2,8}-\d")  # how a register number begins
 PAGE_RELATIONS = ("thread", "holder")  # what a matter's page needs beside it
 STATES = {
     "running": gettext_lazy("在办"),
@@ -95,9 +95,9 @@ def build_state_condition(state: str, now: datetime, week_ends: datetime | None 
 def search_matters(rows: QuerySet[Matter], text: str) -> QuerySet[Matter]:
     """Filter matters by search words and by partial register numbers."""
     words = text.split()
-    for number in filter(NUMBER.match, words):
+    for number in filter(REGISTER_NUMBER_START.match, words):
         rows = rows.filter(thread__number__icontains=number)
-    said = " ".join(word for word in words if not NUMBER.match(word))
+    said = " ".join(word for word in words if not REGISTER_NUMBER_START.match(word))
     return search_index.filter_by_search(rows, search.MATTER, said) if said else rows
 
 
@@ -250,7 +250,7 @@ class MatterPage:
         return [told for told in self.story if told.seq > since and told.verb in {"promised", "delivered", "explained"}]
 
 
-TEXT = ("words__text", "words__shredded_at")
+WORDS_COLUMNS = ("words__text", "words__shredded_at")
 
 
 def list_linked_voices(matter: Matter) -> list[Voice]:
@@ -269,7 +269,9 @@ def list_merged_threads(matter: Matter, voices: Sequence[Voice]) -> list[Thread]
 def _load_public_voices(matter: int) -> QuerySet[Voice]:
     rows = Voice.objects.filter(links__matter=matter, links__undone_at__isnull=True, words_public=True)
     return (
-        rows.select_related("words").only("heard_at", "state", "words_public", *TEXT).order_by("pk")[:MAX_VOICES_SHOWN]
+        rows.select_related("words")
+        .only("heard_at", "state", "words_public", *WORDS_COLUMNS)
+        .order_by("pk")[:MAX_VOICES_SHOWN]
     )
 
 

@@ -81,7 +81,7 @@ def get_receipt_subjects(voices: Sequence[Voice]) -> dict[int, str]:
     return found
 
 
-def sort_for_delivery(numbers: Iterable[str], *, named_only: bool) -> list[str]:
+def sort_receipts_for_delivery(numbers: Iterable[str], *, named_only: bool) -> list[str]:
     """Sort voice numbers in walking order: door by door in each community, then written addresses, then others."""
     rows = Voice.objects.filter(thread__number__in=list(numbers)).select_related("thread")
     if named_only:

@@ -21,7 +21,7 @@ from mulin.core.places.queries import list_path_prefixes
 from mulin.core.records.models import Sealed
 from mulin.core.records.writing import EntryData
 
-HANDLE = "matter.steer"
+HANDLE_PERMISSION = "matter.steer"
 
 
 def get_petition_limits_on(day: date) -> rules.PetitionLimits:

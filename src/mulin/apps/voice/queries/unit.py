@@ -8,7 +8,7 @@ from typing import Any
 from django.db.models import Count, F, OuterRef, Q, QuerySet, Subquery
 
 from mulin.apps.voice.models import CallRequest, Commitment, Matter
-from mulin.apps.voice.queries.cached_counts import cache_count
+from mulin.apps.voice.queries.cached_counts import get_cached_count
 from mulin.apps.voice.queries.matters import ROWS, build_state_condition
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.core.groups.models import Group
@@ -60,10 +60,12 @@ def count_unit_matters(units: tuple[int, ...], *, now: datetime) -> dict[str, in
     """Count the units' matters that are awaiting acceptance, running and overdue."""
     when = {name: build_state_condition(name, now) for name in STATES} | {"late": match_unit_overdue(units, now)}
     sums = {name: Count("pk", filter=when[name]) for name in STATES}
-    return cache_count(lambda: list_active_unit_matters(units).aggregate(**sums), STATES, units, now=now)
+    return get_cached_count(lambda: list_active_unit_matters(units).aggregate(**sums), STATES, units, now=now)
 
 
-def list_offered_and_escalated(*, units: tuple[int, ...], uuids: frozenset[str]) -> tuple[list[Matter], list[Matter]]:
+def list_offered_and_escalated_matters(
+    *, units: tuple[int, ...], uuids: frozenset[str]
+) -> tuple[list[Matter], list[Matter]]:
     """Return, in one query, the matters offered to these units and those escalated after they committed."""
     promised = Commitment.objects.filter(owner__in=units).values("matter")
     offered = Matter.objects.filter(handover__in=uuids).exclude(handover="").order_by("pk")[:ROWS]

@@ -37,7 +37,7 @@ MOBILE_NUMBER_DIGITS = 11  # digits of a number; a country code may stand before
 MAX_BATCH_SIZE = 200  # slips of one print run
 MAX_NUMBERS_IN_URL = 80  # voices whose numbers fit into one address
 NAMED = ("thread__number", "thread__title")
-SPLIT = ("thread__number", "words__text", "place__kind", "place__name", "place__name_en")
+SPLIT_FORM_COLUMNS = ("thread__number", "words__text", "place__kind", "place__name", "place__name_en")
 PROBLEM_PLACE_PATH = Coalesce("spot__path", "place_path")  # where it is, else where the speaker lives
 
 
@@ -100,7 +100,7 @@ def list_identical_voices(voice: Voice, viewer: Viewer) -> QuerySet[Voice]:
 def list_splittable_voices(matter: Matter) -> list[Voice]:
     """Return a matter's first hundred voices that can be split off, because no matter bears their number."""
     rows = Voice.objects.filter(links__matter=matter, links__undone_at=None, thread__matter=None)
-    rows = rows.select_related("thread", "words", "place").only(*SPLIT)
+    rows = rows.select_related("thread", "words", "place").only(*SPLIT_FORM_COLUMNS)
     return list(rows.order_by("pk")[:100])
 
 
@@ -246,7 +246,7 @@ def get_own_voice_or_404(viewer: Viewer, number: str) -> Voice:
     return voice
 
 
-def has_verified_twin_voice(voice: Voice, matter: Matter) -> bool:
+def claims_registered_speaker_identity(voice: Voice, matter: Matter) -> bool:
     """Return whether an unverified voice claims the identity of a registered speaker in the same matter.
 
     Nobody checked a name and number that were entered online, so only the verified voice may evaluate.
@@ -275,7 +275,7 @@ def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
     kept = find_kept_deadline(silent, voice.thread.number, now=now) if silent and not follows else None
     asked = silent if judging or kept else None
     staff = asked is not None and is_speaker_in_responsible_unit(voice, asked)
-    better = asked is not None and not staff and has_verified_twin_voice(voice, asked)
+    better = asked is not None and not staff and claims_registered_speaker_identity(voice, asked)
     return SpeakerPage(
         voice=voice,
         added=added,
@@ -367,7 +367,7 @@ def _list_links_awaiting_evaluation() -> QuerySet[VoiceLink]:
     return links.annotate(first=Coalesce("same_as", "voice")).filter(~_match_already_evaluated("matter", "first"))
 
 
-def find_keys_awaiting_evaluation(rows: Sequence[Voice]) -> set[int]:
+def find_voice_ids_awaiting_evaluation(rows: Sequence[Voice]) -> set[int]:
     """Return the primary keys of those voices whose matter awaits their speaker's evaluation."""
     return set(_list_links_awaiting_evaluation().filter(voice__in=rows).values_list("voice_id", flat=True))
 

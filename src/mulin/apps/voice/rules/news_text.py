@@ -301,7 +301,7 @@ def _vary_solved_headline(key: str, title: str, done: str, deck: str) -> tuple[s
     )
 
 
-def _describe_closing_deck(fact: Payload, days: int) -> tuple[str, int]:
+def _describe_closed_matter(fact: Payload, days: int) -> tuple[str, int]:
     """Return the subheading and news weight of a closed matter's story, by its outcome."""
     decks = {
         "solved": (f"从说起来到解决，{format_chinese_count(max(1, days))}天", 6),
@@ -312,7 +312,7 @@ def _describe_closing_deck(fact: Payload, days: int) -> tuple[str, int]:
 
 
 DECK_BUILDERS: dict[str, Callable[[Payload, int], tuple[str, int]]] = {
-    "settled": _describe_closing_deck,
+    "settled": _describe_closed_matter,
     "reopened": lambda _fact, _days: ("没有解决，重新来过", 6),
     "explained": lambda _fact, _days: ("办不成，原因说清楚", 5),
     "delivered": lambda _fact, _days: ("办完了，等提意见的邻居来评", 5),

@@ -20,11 +20,11 @@ from mulin.core.records.audio import BadSound, ValidatedRecording
 from mulin.core.refusals import catch_refusal
 
 JOB = "voice.wechat_media"
-TRIES = 5  # over 36 minutes; WeChat keeps a file for three days
+MAX_ATTEMPTS = 5  # over 36 minutes; WeChat keeps a file for three days
 # These are stored among the words of a report, and so are not translated.
 PHOTO = "（照片）"
-LOST = "（系统提示：从公众号发来的{what}没有收到，需要反映人重发或另行说明。{why}）"
-WHAT = {"image": "照片", "voice": "语音"}
+MEDIA_LOST_NOTE = "（系统提示：从公众号发来的{what}没有收到，需要反映人重发或另行说明。{why}）"
+MEDIA_TYPE_NAMES = {"image": "照片", "voice": "语音"}
 GONE, UNREACHABLE = "微信没有给出这个文件。", "几次都没能从微信取回。"
 
 
@@ -42,7 +42,7 @@ def _download_media(work: JobRun, row: WeChatMessage) -> Photo | ValidatedRecord
     except UndeliverableError:
         return GONE
     except OSError:
-        if work.job.failures + 1 < TRIES:
+        if work.job.failures + 1 < MAX_ATTEMPTS:
             raise
         return UNREACHABLE
 
@@ -56,7 +56,9 @@ def _add_media_to_voice(number: str, media_type: str, file: Photo | ValidatedRec
         elif isinstance(file, ValidatedRecording):
             intake.add_voice_supplement(number=number, words="", recording=file, by=by, now=now)
     if why := file if isinstance(file, str) else tried.why:
-        intake.add_voice_supplement(number=number, words=LOST.format(what=WHAT[media_type], why=why), by=by, now=now)
+        intake.add_voice_supplement(
+            number=number, words=MEDIA_LOST_NOTE.format(what=MEDIA_TYPE_NAMES[media_type], why=why), by=by, now=now
+        )
 
 
 def fetch_wechat_media(work: JobRun) -> None:
@@ -73,4 +75,4 @@ def fetch_wechat_media(work: JobRun) -> None:
 
 def register_media_job() -> None:
     """Register the media job, with one extra attempt that is reserved for writing the failure note."""
-    jobs.register(JOB, fetch_wechat_media, title=_("取回公众号收到的照片和语音"), attempts=TRIES + 1)
+    jobs.register(JOB, fetch_wechat_media, title=_("取回公众号收到的照片和语音"), attempts=MAX_ATTEMPTS + 1)

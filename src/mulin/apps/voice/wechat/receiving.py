@@ -103,7 +103,7 @@ def _store_message(message: IncomingMessage, now: datetime) -> tuple[MessageOutc
             words=text,
             name_file=PLACEHOLDER_FORMATTERS.get(message.media_type),
             channel=Channel.ACCOUNT,
-            place=place or _get_street(),
+            place=place or _get_subdistrict(),
             speaker=intake.Speaker(person=person),
         ).voice
         if person is None:
@@ -115,7 +115,7 @@ def _store_message(message: IncomingMessage, now: datetime) -> tuple[MessageOutc
     return outcome, voice.thread.number
 
 
-def _get_street() -> Place:
+def _get_subdistrict() -> Place:
     street = Place.objects.filter(kind=Kind.STREET).order_by("path").first()
     if street is None:
         raise Refusal(_("这里还没有开通，请打社区的值班电话。"))

@@ -20,7 +20,7 @@ from mulin.apps.voice.views.receipt_session import OPENED
 from mulin.apps.voice.wechat import links
 from mulin.core.access import pending_sign_in, sessions
 from mulin.core.access.models import Card
-from mulin.core.access.viewers import SLIPS
+from mulin.core.access.viewers import RECEIPTS_SESSION_KEY
 from mulin.core.notifications.official_account import get_official_account_or_404
 from mulin.core.web.pages import Request, declare_page_access
 
@@ -29,7 +29,7 @@ AUTHORISATION_TIMEOUT = timedelta(minutes=10)  # to come back from WeChat
 SESSION_LENGTH = timedelta(hours=2)  # signing in again takes one press, so a visit need not outlast its link for long
 
 
-def _get_sender(request: Request, now: datetime) -> links.Sender:
+def _get_session_wechat_user(request: Request, now: datetime) -> links.Sender:
     """Return the hashed openid of the WeChat user identified in this session; empty once that has expired."""
     known = request.session.get(SENDER)
     return known["macs"] if known and now.timestamp() < known["until"] else []
@@ -43,7 +43,7 @@ def _sign_in_with_links(request: Request, sender: links.Sender) -> bool:
     if card:
         sessions.start_session(request, card.person.login, how=sessions.CARD)
     if numbers:
-        request.session[SLIPS] = sorted({*request.session.get(SLIPS, ()), *numbers})
+        request.session[RECEIPTS_SESSION_KEY] = sorted({*request.session.get(RECEIPTS_SESSION_KEY, ()), *numbers})
     if card or (numbers and not signed_in):
         request.session.set_expiry(int(SESSION_LENGTH.total_seconds()))
     return bool(card or numbers)
@@ -110,7 +110,7 @@ def manage_wechat_links(request: Request) -> HttpResponse:
     """Show the card and receipts that this WeChat user can open, and link or unlink them."""
     get_official_account_or_404()
     now = timezone.now()
-    sender = _get_sender(request, now)
+    sender = _get_session_wechat_user(request, now)
     card, receipts = links.find_linked_card(sender), list(links.list_linked_receipts(sender))
     shown = _find_session_card(request)
     new_card = shown if shown != card else None

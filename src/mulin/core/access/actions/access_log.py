@@ -78,7 +78,7 @@ def hash_access_log_rows(looks: Iterable[Look]) -> tuple[int, str]:
     return count, total.hexdigest()
 
 
-def build_seal_text(*, seq: int, hour: datetime, last_id: int, count: int, looks: str) -> str:
+def build_seal_hash_input(*, seq: int, hour: datetime, last_id: int, count: int, looks: str) -> str:
     """Return the canonical text that the hash of an access log seal covers."""
     return canon.to_canonical_json(
         {"seq": seq, "hour": format_chain_timestamp(hour), "last": last_id, "count": count, "looks": looks}
@@ -116,7 +116,7 @@ def seal_access_log_hour(hour: datetime, *, now: datetime) -> LookSeal | None:
         Chain.objects.get_or_create(name=CHAIN, defaults={"head": canon.GENESIS})
         chain = Chain.objects.select_for_update().get(name=CHAIN)
         seq = chain.seq + 1
-        text = build_seal_text(seq=seq, hour=start, last_id=last, count=count, looks=looks)
+        text = build_seal_hash_input(seq=seq, hour=start, last_id=last, count=count, looks=looks)
         seal = LookSeal.objects.create(
             seq=seq,
             hour=start,
@@ -170,7 +170,7 @@ def delete_expired_access_log(seals: Sequence[LookSeal], *, now: datetime) -> in
             before = LookSeal.objects.filter(seq=seal.seq - 1).values_list("last_id", flat=True).first() or 0
             rows = Look.objects.filter(pk__gt=before, pk__lte=seal.last_id).order_by("pk")
             count, looks = hash_access_log_rows(rows.iterator(chunk_size=2000))
-            text = build_seal_text(seq=seal.seq, hour=seal.hour, last_id=seal.last_id, count=count, looks=looks)
+            text = build_seal_hash_input(seq=seal.seq, hour=seal.hour, last_id=seal.last_id, count=count, looks=looks)
             if canon.compute_chain_hash(seal.previous, text) != seal.hash or now < seal.hour + HOUR + MINIMUM_RETENTION:
                 break
             LookTombstone.objects.create(seal=seal, first_id=before + 1, last_id=seal.last_id, looks=looks, at=now)

@@ -19,7 +19,7 @@ from mulin.core.people.models import Person
 from mulin.core.records.idempotency import claim_form_token
 from mulin.core.refusals import Refusal
 
-TRIES = 5
+MAX_PIN_ATTEMPTS = 5
 
 
 @dataclass(frozen=True)
@@ -113,11 +113,11 @@ def sign_in_by_card(card: Card | None, *, pin: str, now: datetime) -> Login:
         make_password(typed)
         raise WrongCard
     usable = Card.objects.filter(pk=card.pk, revoked_at=None)
-    if not usable.filter(locked_at=None, failures__lt=TRIES).update(failures=F("failures") + 1):
+    if not usable.filter(locked_at=None, failures__lt=MAX_PIN_ATTEMPTS).update(failures=F("failures") + 1):
         make_password(typed)
         raise CardLocked if usable.exists() else WrongCard
     if not any(check_password(mac, card.pin) for mac in _compute_pin_macs(card.uuid, typed)):
-        if usable.filter(locked_at=None, failures__gte=TRIES).update(locked_at=now):
+        if usable.filter(locked_at=None, failures__gte=MAX_PIN_ATTEMPTS).update(locked_at=now):
             raise CardLocked
         raise WrongCard
     if not usable.filter(locked_at=None).update(failures=0):

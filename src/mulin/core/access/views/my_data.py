@@ -56,7 +56,7 @@ def show_my_data_section(request: Request, name: str) -> HttpResponse:
     holding = personal_data.find_personal_data_store(name)
     if holding is None:
         raise Http404
-    rows = personal_data.build_part(holding, personal_data.list_records_of_person(person)).rows
+    rows = personal_data.build_data_copy_section(holding, personal_data.list_records_of_person(person)).rows
     shown = Paginator(rows, ROWS).get_page(request.GET.get("page"))
     return render(request, "access/my_part.html", {"holding": holding, "page": shown})
 

@@ -142,7 +142,9 @@ def require_proxy_from_household(held: MeetingTransaction, absent: Person | None
     require(same and absent and absent.place.kind == PlaceKind.DOOR, _("只能由同一户的成年成员代为参加。"))
 
 
-def find_office_holder_line(held: MeetingTransaction, office: Office | None, roll: Iterable[Listed]) -> Listed | None:
+def find_office_holder_roll_line(
+    held: MeetingTransaction, office: Office | None, roll: Iterable[Listed]
+) -> Listed | None:
     """Find the roll line of a person signing in by office at a meeting made up of office holders."""
     if office is None or (held.state.procedure or rules.NO_PROCEDURE).eligible not in BY_OFFICE:
         return None

@@ -46,17 +46,17 @@ class NewRollLine:
     phone: str = ""
 
 
-def _get_name(typed: str, person: Person | None) -> str:
+def _get_roll_display_name(typed: str, person: Person | None) -> str:
     """Return the name for a roll line; a guest keeps the "not registered" mark, to differ from a namesake."""
     return person.name if person and not (person.guest and typed) else typed
 
 
-def _find_guest(line: NewRollLine, meeting: Meeting, now: datetime) -> Person | None:
+def _get_or_create_roll_guest(line: NewRollLine, meeting: Meeting, now: datetime) -> Person | None:
     name = parse_unregistered_name(line.name)
     return get_or_create_guest(name=name, phone=line.phone, place_path=meeting.place_path, now=now) if name else None
 
 
-def _is_listed(person: Person, meeting: Meeting, unsaved: Sequence[Listed]) -> bool:
+def _is_on_roll(person: Person, meeting: Meeting, unsaved: Sequence[Listed]) -> bool:
     return any(row.person_id == person.pk for row in unsaved) or meeting.roll.filter(person=person).exists()
 
 
@@ -74,7 +74,7 @@ def _exclude_already_listed(meeting: Meeting, lines: Sequence[NewRollLine], by: 
     everybody: list[NewRollLine | Listed] = [*meeting.roll.select_related("person"), *lines]
     for line in everybody:
         person = resolve_person(line)
-        key = build_name_key(_get_name(line.name, person))
+        key = build_name_key(_get_roll_display_name(line.name, person))
         listed = (person in people or key in typed) if person else key in names
         names.add(key)
         if person:
@@ -97,10 +97,10 @@ def add_to_roll(*, number: str, lines: Sequence[NewRollLine], by: Viewer, now: d
         for line in _exclude_already_listed(held.meeting, lines, by):
             if line.capacity not in Capacity.values:
                 raise Refusal(_("请选以什么身份来。"))
-            person = line.person or _find_guest(line, held.meeting, now)
-            if person and not line.person and _is_listed(person, held.meeting, rows):  # found by telephone
+            person = line.person or _get_or_create_roll_guest(line, held.meeting, now)
+            if person and not line.person and _is_on_roll(person, held.meeting, rows):  # found by telephone
                 continue
-            name = clean_place_name(_get_name(line.name, person), 120)
+            name = clean_place_name(_get_roll_display_name(line.name, person), 120)
             eligibility.require_voting_eligibility(held, person, line.capacity, of_age=line.of_age)
             rows.append(
                 Listed(
@@ -127,9 +127,9 @@ def remove_from_roll(*, number: str, listed: uuid.UUID, by: Viewer, now: datetim
             eligibility.require_removable_from_roll(held, line)
             held.apply_entry("struck_off", {"listed": str(listed)})
             if line and line.person:
-                notifying.retract_call(held.meeting, held.state, line.person, now)
+                notifying.retract_meeting_notice(held.meeting, held.state, line.person, now)
             elif line:
-                notifying.retract_call_by_name(held.meeting, held.state, line, now)
+                notifying.retract_meeting_notice_by_name(held.meeting, held.state, line, now)
 
 
 def set_roll_name_public(*, number: str, listed: uuid.UUID, named: bool, by: Viewer, now: datetime) -> None:

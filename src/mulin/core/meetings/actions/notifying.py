@@ -48,9 +48,9 @@ def notify_meeting_changes(
     if before.starts_at and _get_schedule_key(before) != _get_schedule_key(
         after
     ):  # nobody is to be rung up with a day that no longer holds
-        delivery_records.lapse_waiting(_list_call_notifications(number).filter(kind=""), now)
-    if struck := [bare_names.encode_line(UUID(line)) for line in before.roll.keys() - after.roll.keys()]:
-        delivery_records.lapse_waiting(
+        delivery_records.expire_pending_notifications(_list_meeting_date_notifications(number).filter(kind=""), now)
+    if struck := [bare_names.encode_line_number(UUID(line)) for line in before.roll.keys() - after.roll.keys()]:
+        delivery_records.expire_pending_notifications(
             Notification.objects.filter(number__in=struck).exclude(text__startswith=RETRACTION_PREFIX), now
         )
     if after.phase is MeetingPhase.NOTICED and (_get_schedule_key(before), _get_audience_key(before)) != (
@@ -59,9 +59,9 @@ def notify_meeting_changes(
     ):
         _notify_meeting_called(meeting, before, after, now)
     if _list_agenda_numbers(before) - _list_agenda_numbers(after):
-        _retract_needless_calls(meeting, before, after, now)
+        _retract_needless_meeting_notices(meeting, before, after, now)
     if after.phase is not before.phase and after.phase is not MeetingPhase.NOTICED:
-        _withdraw_meeting_call(meeting, before, after, now)
+        _withdraw_meeting_notices(meeting, before, after, now)
     for order, item in after.items.items():
         if order in before.items and item.disposition != before.items[order].disposition:
             came = "留到下次" if item.postponed else "有结果了"
@@ -93,7 +93,7 @@ def _list_agenda_numbers(state: rules.MeetingState) -> set[str]:
     return {item.about for item in state.items.values() if item.about}
 
 
-def _retract_needless_calls(
+def _retract_needless_meeting_notices(
     meeting: Meeting, before: rules.MeetingState, after: rules.MeetingState, now: datetime
 ) -> None:
     """Retract the meeting notice for people called only about a matter that has left the agenda."""
@@ -101,20 +101,22 @@ def _retract_needless_calls(
     gone = [one.draft for one in audience.list_meeting_recipients(meeting, before, before.items) if one.key not in stay]
     theirs = Q(person__in=[one.person for one in gone if one.person]) | Q(number__in=[one.number for one in gone])
     text = f"{RETRACTION_PREFIX}“{shorten_title(after.title)}”不议您的那件事，不用专门来。"
-    retracting.retract_notifications(_list_call_notifications(meeting.thread.number).filter(theirs), text=text, now=now)
+    retracting.retract_notifications(
+        _list_meeting_date_notifications(meeting.thread.number).filter(theirs), text=text, now=now
+    )
 
 
-def _word_request(name: str) -> str:
+def _format_relay_prefix(name: str) -> str:
     """Return the "please tell <name>" opening of a message for a person whose roll line was deleted."""
     return f"{RETRACTION_PREFIX}请转告{name}，"
 
 
-def _drop_relisted(rows: Sequence[Notification], _now: datetime) -> dict[int, None]:
+def _drop_notices_for_relisted_people(rows: Sequence[Notification], _now: datetime) -> dict[int, None]:
     """Drop the "removed from the roll" notices of people who were put back or are listed under another record."""
     lines = Listed.objects.filter(meeting__thread__number__in={row.about for row in rows})
     found = list(lines.values_list("meeting__thread__number", "person", "name"))
     listed = {(number, person) for number, person, _name in found if person}
-    named = {(number, _word_request(name)) for number, _person, name in found}
+    named = {(number, _format_relay_prefix(name)) for number, _person, name in found}
     return {
         row.pk: None
         for row in rows
@@ -122,17 +124,17 @@ def _drop_relisted(rows: Sequence[Notification], _now: datetime) -> dict[int, No
     }
 
 
-STRUCK_OFF = kinds.NotificationKind("meetings.struck_off", reword=_drop_relisted)
+STRUCK_OFF = kinds.NotificationKind("meetings.struck_off", reword=_drop_notices_for_relisted_people)
 
 
-def retract_call(meeting: Meeting, state: rules.MeetingState, person: Person, now: datetime) -> None:
+def retract_meeting_notice(meeting: Meeting, state: rules.MeetingState, person: Person, now: datetime) -> None:
     """Cancel the pending meeting notice of a resident removed from the roll, or correct one already sent."""
     if state.phase is not MeetingPhase.NOTICED or state.starts_at is None or state.starts_at <= now:
         return
     if any(one.key == person.pk for one in audience.list_meeting_recipients(meeting, state, state.items)):
         return
     number, title = meeting.thread.number, shorten_title(state.title)
-    arrived = _list_call_notifications(number).filter(person=person).exclude(announced_at=None)
+    arrived = _list_meeting_date_notifications(number).filter(person=person).exclude(announced_at=None)
     called = arrived.exists() or delivery_records.list_delivered_notifications([number]).filter(person=person).exists()
     appointments.cancel_pending_date_messages([number], people=[person], now=now)
     if called:
@@ -144,13 +146,13 @@ def retract_call(meeting: Meeting, state: rules.MeetingState, person: Person, no
         private_notices.queue_personal_notes([note], now=now)
 
 
-def retract_call_by_name(meeting: Meeting, state: rules.MeetingState, line: Listed, now: datetime) -> None:
+def retract_meeting_notice_by_name(meeting: Meeting, state: rules.MeetingState, line: Listed, now: datetime) -> None:
     """Ask a worker to tell an already notified person, known only by name, not to come to the meeting."""
     if state.phase is not MeetingPhase.NOTICED or state.starts_at is None or state.starts_at <= now:
         return
-    number, draft = meeting.thread.number, bare_names.address_line(line.uuid, meeting.place_path)
+    number, draft = meeting.thread.number, bare_names.build_bare_name_addressee(line.uuid, meeting.place_path)
     if delivery_records.list_delivered_notifications([number]).filter(number=draft.number).exists():
-        text = f"{_word_request(line.name)}“{shorten_title(state.title)}”的名单上没有这一位了，不用专门来。"
+        text = f"{_format_relay_prefix(line.name)}“{shorten_title(state.title)}”的名单上没有这一位了，不用专门来。"
         # A namesake who stays on the roll must not count as this person being put back.
         has_namesake = meeting.roll.filter(name=line.name).exclude(uuid=line.uuid).exists()
         details = MessageDetails(kind="" if has_namesake else STRUCK_OFF.name, until=state.starts_at)
@@ -159,11 +161,11 @@ def retract_call_by_name(meeting: Meeting, state: rules.MeetingState, line: List
         )
 
 
-def _list_call_notifications(number: str) -> QuerySet[Notification]:
+def _list_meeting_date_notifications(number: str) -> QuerySet[Notification]:
     return Notification.objects.filter(about=number, text__startswith=CALL_PREFIX)
 
 
-def _get_slot(state: rules.MeetingState) -> Slot | None:
+def _get_meeting_time_slot(state: rules.MeetingState) -> Slot | None:
     return Slot(state.starts_at, place=state.room) if state.starts_at else None
 
 
@@ -182,10 +184,10 @@ def _notify_meeting_called(
     meeting: Meeting, before: rules.MeetingState, after: rules.MeetingState, now: datetime
 ) -> None:
     """Notify everybody of a meeting's new time or room; if unchanged, only the people added since."""
-    was, slot = _get_slot(before), _get_slot(after)
+    was, slot = _get_meeting_time_slot(before), _get_meeting_time_slot(after)
     if slot is None or (slot.starts <= now and (was is None or was.starts <= now)):  # written down from paper
         return
-    number, concerned = meeting.thread.number, audience.list_called(meeting, after)
+    number, concerned = meeting.thread.number, audience.list_meeting_date_recipients(meeting, after)
     if _get_schedule_key(before) == _get_schedule_key(after):
         where, was = f"{CALL_PREFIX}{format_chinese_datetime(localtime(slot.starts, ZONE))}，在{after.room}开", None
         told = Notification.objects.filter(
@@ -201,14 +203,16 @@ def _notify_meeting_called(
     _announce_schedule_change(meeting, after.title, concerned, DateChange("sitting", was, slot, why), now)
 
 
-def _withdraw_meeting_call(
+def _withdraw_meeting_notices(
     meeting: Meeting, before: rules.MeetingState, after: rules.MeetingState, now: datetime
 ) -> None:
     """Withdraw the notices announcing a meeting that has begun, was cancelled or lacked a quorum."""
-    number, title, was = meeting.thread.number, shorten_title(after.title), _get_slot(before)
+    number, title, was = meeting.thread.number, shorten_title(after.title), _get_meeting_time_slot(before)
     if after.phase is MeetingPhase.CANCELLED and before.phase is MeetingPhase.NOTICED and was and was.starts > now:
         change = DateChange("sitting", was, None, format_for_quoting(after.summary))
-        _announce_schedule_change(meeting, after.title, audience.list_called(meeting, after), change, now)
+        _announce_schedule_change(
+            meeting, after.title, audience.list_meeting_date_recipients(meeting, after), change, now
+        )
         return
     if before.phase is MeetingPhase.NOTICED:
         appointments.cancel_pending_date_messages([number], now=now)
@@ -223,5 +227,5 @@ def _withdraw_meeting_call(
     if after.phase in off:
         text, news, note = off[after.phase]
         details = MessageDetails(short=ShortMessage(news, title=title, note=note))
-        concerned = audience.list_called(meeting, after)
+        concerned = audience.list_meeting_date_recipients(meeting, after)
         audience.notify_recipients(concerned, about=number, text=f"“{title}”{text}", now=now, details=details)

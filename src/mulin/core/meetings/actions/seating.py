@@ -107,7 +107,7 @@ class SignInBatch:
             raise Refusal(_("请选以什么身份来；任职的人请选职务。"))
         if office is not None and not _is_office_held_at(office, came_at):
             raise Refusal(_("%(name)s 那天不担任这个职务。") % {"name": shown})
-        line = line or eligibility.find_office_holder_line(held, office, self.roll)
+        line = line or eligibility.find_office_holder_roll_line(held, office, self.roll)
         before = self._find_earlier_seat(one, who, line, shown)
         if again:
             return before or require_attendance_row(

@@ -45,7 +45,7 @@ def apply_local_figures(street: Any, row: LocalFigures | None) -> Any:
     return replace(street, starts_on=max(street.starts_on, row.starts_on), sources=sources, **own)
 
 
-def list_started_local_figures(day: date) -> QuerySet[LocalFigures]:
+def list_started_local_overrides(day: date) -> QuerySet[LocalFigures]:
     """List the local overrides begun by a day, oldest first: the last per place and code is in force."""
     return LocalFigures.objects.filter(starts_on__lte=day).order_by("starts_on")
 
@@ -82,7 +82,7 @@ def list_procedures_in_force(day: date, path: str = "") -> list[Procedure]:
 
     With the path of a community they carry its own figures.
     """
-    own = {row.code: row for row in list_started_local_figures(day).filter(place__path=path)} if path else {}
+    own = {row.code: row for row in list_started_local_overrides(day).filter(place__path=path)} if path else {}
     return [
         apply_local_figures(parse_procedure_row(row), own.get(row.code))
         for row in _list_versions_in_force(day).exclude(kind="").order_by("order", "pk")
@@ -95,7 +95,7 @@ def list_app_rules_in_force(kind: rule_kinds.RuleKind, day: date, path: str = ""
         **kind.shipped,
         **{row.code: parse_procedure_row(row) for row in _list_versions_in_force(day).filter(code__in=kind.shipped)},
     }
-    own = {row.code: row for row in list_started_local_figures(day).filter(place__path=path)} if path else {}
+    own = {row.code: row for row in list_started_local_overrides(day).filter(place__path=path)} if path else {}
     return [apply_local_figures(one, own.get(code)) for code, one in holding.items()]
 
 
@@ -123,7 +123,7 @@ def get_procedure_in_force(code: str, day: date, path: str = "") -> Procedure:
     if found.steps:
         raise Refusal(_("“%(title)s”要开几次会，请选其中的一次。") % {"title": found.name})
     if path:
-        found = apply_local_figures(found, list_started_local_figures(day).filter(code=code, place__path=path).last())
+        found = apply_local_figures(found, list_started_local_overrides(day).filter(code=code, place__path=path).last())
     return found
 
 

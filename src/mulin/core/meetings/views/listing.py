@@ -76,7 +76,7 @@ COLUMNS = (
 )
 
 
-def build_state_views(
+def build_state_tabs(
     rows: QuerySet[Any], views: Sequence[tuple[Text, Sequence[str]]], column: str = "state"
 ) -> list[ListTab]:
     """Return the list tab "All" (全部) and a tab with a row count for each set of states, in one query."""
@@ -100,7 +100,7 @@ def list_meetings(request: Request) -> HttpResponse:
         rows=rows,
         columns=COLUMNS,
         export=EXPORT,
-        views=build_state_views(rows, VIEWS),
+        views=build_state_tabs(rows, VIEWS),
         filters=[
             SearchFilter(_("名称或编号"), ["title", "thread__number"], storable=True),
             ChoiceFilter("state", _("状态"), [(state, label) for state, (label, _style) in STATUS.items()]),

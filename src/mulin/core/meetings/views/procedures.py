@@ -58,7 +58,7 @@ def list_procedures_page(request: Request) -> HttpResponse:
     groups = [(course, [(one, summarize_procedure(one)) for one in steps]) for course, steps in found]
     others = [
         (kind, [(one, kind.in_short(one)) for one in list_app_rules_in_force(kind, today, path)])
-        for kind in rule_kinds.list_app_kinds()
+        for kind in rule_kinds.list_app_rule_kinds()
     ]
     if _may_manage_procedures(request):
         return render_staff_procedure_list(request, groups, others, place)

@@ -118,7 +118,7 @@ def _is_upcoming_or_open(plan: queries.MeetingProgress) -> bool:
     return plan.state.phase not in {*rules.HELD_PHASES, rules.MeetingPhase.CANCELLED}
 
 
-def _find_next_step(
+def _find_next_meeting_step(
     row: Meeting, plan: queries.MeetingProgress, links: Mapping[str, Link], today: date
 ) -> MeetingNextStep | None:
     if plan.step not in links:
@@ -151,7 +151,7 @@ def _list_deadlines(row: Meeting, plan: queries.MeetingProgress, today: date) ->
     return [(label, build_due_cell(day, today)) for label, day in days if day]
 
 
-def _build_context(
+def _build_meeting_record_context(
     request: Request,
     row: Meeting,
     plan: queries.MeetingProgress,
@@ -195,8 +195,8 @@ def show_meeting(request: Request, number: str) -> HttpResponse:
     )
     links = _build_available_links(row, plan)
     added = next((part.turn for part in extensions if part.turn), None)
-    turn = added if added and added.first else _find_next_step(row, plan, links, to_local_date(now)) or added
-    context = partial(_build_context, request, row, plan, extensions, turn)
+    turn = added if added and added.first else _find_next_meeting_step(row, plan, links, to_local_date(now)) or added
+    context = partial(_build_meeting_record_context, request, row, plan, extensions, turn)
     return serve_record(
         request,
         Record(

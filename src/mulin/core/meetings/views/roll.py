@@ -74,7 +74,7 @@ def _collect_new_roll_lines(
     return lines
 
 
-def _build_subject(row: Meeting, context: Callable[[], Mapping[str, Any]], facts: str = "") -> ActionSubject:
+def _build_roll_page_subject(row: Meeting, context: Callable[[], Mapping[str, Any]], facts: str = "") -> ActionSubject:
     url = reverse("meetings:roll", args=[row.thread.number])
     return replace(
         build_meeting_subject(row, context, facts=facts), title=TITLE, url=url, parent=build_meeting_link(row)
@@ -109,7 +109,9 @@ def _serve_add_people_form(request: Request, row: Meeting, state: rules.MeetingS
         button=_("加入名单"),
         intro="meetings/roll_search.html",
     )
-    return serve_action(request, _build_subject(row, lambda: {"words": words}, "meetings/roll_facts.html"), action)
+    return serve_action(
+        request, _build_roll_page_subject(row, lambda: {"words": words}, "meetings/roll_facts.html"), action
+    )
 
 
 def _build_remove_from_roll_action(request: Request, number: str, lines: Sequence[Listed]) -> Action:
@@ -145,7 +147,7 @@ def _build_name_cell(line: Listed) -> Cell:
     return Cell(line.name, note=_("来宾") if line.person.guest else line.person.place.title, tags=tags)
 
 
-def _build_columns(row: Meeting, viewer: Viewer) -> list[Column]:
+def _build_roll_columns(row: Meeting, viewer: Viewer) -> list[Column]:
     def build_line_url(name: str, line: Listed) -> str:
         return reverse(name, args=[row.thread.number, line.uuid])
 
@@ -193,7 +195,7 @@ def list_meeting_roll(request: Request, number: str) -> HttpResponse:
         subtitle=number,
         parent=build_meeting_link(row),
         rows=queries.list_visible_roll(row, request.viewer),
-        columns=_build_columns(row, request.viewer),
+        columns=_build_roll_columns(row, request.viewer),
         filters=[
             SearchFilter(_("姓名"), ["name"], name="name"),
             ChoiceFilter("capacity", _("身份"), [one for one in Capacity.choices if one[0] in capacities]),
@@ -226,7 +228,7 @@ def _serve_roll_line_action(
         messages.warning(request, _("名单上没有这一位。"))
         return redirect("meetings:roll", number)
     action = replace(build(request, number, [line]), intro="meetings/roll_line.html")
-    return serve_action(request, _build_subject(row, lambda: {"line": line}), action)
+    return serve_action(request, _build_roll_page_subject(row, lambda: {"line": line}), action)
 
 
 @declare_page_access(verb="meeting.call", post=True)

@@ -89,7 +89,7 @@ def _require_statutory_notice_period(data: dict[str, Any], state: rules.MeetingS
         require(not late, late)
 
 
-def _build_call_form(row: Meeting, state: rules.MeetingState, now: datetime, *sent: Any) -> CallMeetingForm:
+def _build_schedule_form(row: Meeting, state: rules.MeetingState, now: datetime, *sent: Any) -> CallMeetingForm:
     initial = {
         "way": get_procedure_choice(row),
         "title": row.title,
@@ -149,7 +149,7 @@ def edit_meeting_schedule(request: Request, number: str) -> HttpResponse:
     action = Action(
         _("修改时间地点") if row.starts_at else _("安排会议"),
         save_schedule,
-        lambda *sent: _build_call_form(row, state, now, *sent),
+        lambda *sent: _build_schedule_form(row, state, now, *sent),
         note=_("时间、地点和通知内容会立即公开，并通知相关居民。"),
         success="",
         button=_("保存并公布"),

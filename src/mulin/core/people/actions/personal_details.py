@@ -33,7 +33,7 @@ class Disagreement(Refusal):
     """The identity number and the record differ in birth date or sex, and neither was chosen as right."""
 
 
-def compute_particulars_version(person: Person) -> str:
+def compute_personal_details_version(person: Person) -> str:
     """Return a fingerprint of a person's details, used to detect concurrent edits."""
     return compute_row_fingerprint(person, "birth_year", *PARTICULARS)
 
@@ -57,7 +57,7 @@ def _describe_number_mismatches(number: str, born: date | int | None, sex: str) 
     return said
 
 
-def update_particulars(
+def update_personal_details(
     *,
     person: Person,
     values: Mapping[str, str | date | None],
@@ -74,7 +74,7 @@ def update_particulars(
         row = _lock_person(person, by, "people.edit")
         if "ethnicity" in values:
             require_permission_at(by, SENSITIVE, row.place_path)
-        if based_on and compute_particulars_version(row) != based_on:
+        if based_on and compute_personal_details_version(row) != based_on:
             raise Changed(_("您打开以后，有人改过这一位的登记。您写的还在，请对照新的内容再保存一次。"))
         changed = [name for name in PARTICULARS if name in values and values[name] != getattr(row, name)]
         for name in changed:

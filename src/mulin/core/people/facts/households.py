@@ -60,7 +60,7 @@ def _get_member_sort_key(person: Person) -> tuple[int, date, int]:
     return _RANKS.get(person.relation, len(_RANKS)), born, person.pk
 
 
-def _group_households(reading: FactContext) -> list[HouseholdRow]:
+def _build_household_rows(reading: FactContext) -> list[HouseholdRow]:
     people = reading.people
     near = Q(place__in={one.place_id for one in people}) if len(people) <= MOST_KEYS else reading.communities
     rows = gate.filter_visible(
@@ -88,16 +88,16 @@ def group_households(
     people: Iterable[Person], *, viewer: Viewer, day: date | None = None, now: datetime | None = None
 ) -> list[HouseholdRow]:
     """Group people into households in door order; a person who has no door or has left is a separate row."""
-    return _group_households(FactContext(viewer, now or timezone.now(), day, list(people)))
+    return _build_household_rows(FactContext(viewer, now or timezone.now(), day, list(people)))
 
 
 def _load_household_head_names(reading: FactContext) -> dict[int, Value]:
-    rows = reading.load_once(_group_households)
+    rows = reading.load_once(_build_household_rows)
     return {one.pk: row.head.name for row in rows if row.has_head for one in row.chosen}
 
 
 def _load_household_sizes(reading: FactContext) -> dict[int, Value]:
-    rows = reading.load_once(_group_households)
+    rows = reading.load_once(_build_household_rows)
     return {one.pk: len(row.members) for row in rows if row.has_door for one in row.chosen}
 
 

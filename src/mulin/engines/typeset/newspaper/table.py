@@ -18,9 +18,9 @@ TABLE_FONT_SIZE: Final = 9  # points
 LINE: Final = 12.5
 PADDING: Final = 6  # between two rows
 INSET: Final = 8  # between two cells
-NARROWEST: Final = 4  # characters
+MIN_COLUMN_CHARS: Final = 4  # characters
 MAX_CELL_LINES: Final = 4  # lines of a cell
-LOOSEST: Final = 1.4  # of its least height, when a page has room
+MAX_HEIGHT_FACTOR: Final = 1.4  # of its least height, when a page has room
 MAX_TABLE_ROWS: Final = 60
 
 
@@ -57,7 +57,7 @@ class WrappedTable:
     def get_row_range(self, pitch: float) -> tuple[int, int]:
         """Return the fewest and the most grid rows that the table may occupy."""
         high = sum(self.heights) + PADDING
-        return math.ceil(high / pitch), math.floor(high * LOOSEST / pitch) + 1
+        return math.ceil(high / pitch), math.floor(high * MAX_HEIGHT_FACTOR / pitch) + 1
 
 
 def wrap_table(table: Table, width: float, widths: CharWidths) -> WrappedTable | None:
@@ -78,7 +78,7 @@ def wrap_table(table: Table, width: float, widths: CharWidths) -> WrappedTable |
         wide = (width + INSET) * column.share / total
         edges.append((left, wide - INSET))
         left += wide
-    if min(wide for _, wide in edges) < NARROWEST * TABLE_FONT_SIZE:
+    if min(wide for _, wide in edges) < MIN_COLUMN_CHARS * TABLE_FONT_SIZE:
         return None
     rows = tuple(
         tuple(

@@ -54,12 +54,12 @@ def capture_sql_queries(act: Callable[[], bytes]) -> list[str]:
 def disable_page_caches() -> Iterator[None]:
     """Turn off fragment and count caching, so that pages cost what they do right after a write."""
     cache.clear()
-    before = fragment_cache.SECONDS, cached_counts.SECONDS, cached_counts.SETTLED_SECONDS
-    fragment_cache.SECONDS = cached_counts.SECONDS = cached_counts.SETTLED_SECONDS = 0
+    before = fragment_cache.SECONDS, cached_counts.CACHE_SECONDS, cached_counts.SETTLED_SECONDS
+    fragment_cache.SECONDS = cached_counts.CACHE_SECONDS = cached_counts.SETTLED_SECONDS = 0
     try:
         yield
     finally:
-        fragment_cache.SECONDS, cached_counts.SECONDS, cached_counts.SETTLED_SECONDS = before
+        fragment_cache.SECONDS, cached_counts.CACHE_SECONDS, cached_counts.SETTLED_SECONDS = before
 
 
 def bench_page(route: BenchmarkedPage, *, yardstick: BenchmarkedPage, rounds: int, times: int) -> Iterator[Figure]:

@@ -23,8 +23,8 @@ from mulin.project.bench.pages import activities, baseline_views, elections
 from mulin.project.bench.pages.simulated_browsers import Browser, build_receipt_browser, build_signed_in_browser
 
 WORKER, UNIT, OFFICE = "gh-worker", "gh-property", "office-1"
-ORDINARY, COMBINED = 4, 10  # Today, search and the overview combine what many apps hold
-MANY = 12  # different matters that are opened in turn
+ORDINARY_PAGE_RATIO, COMBINED_PAGE_RATIO = 4, 10  # Today, search and the overview combine what many apps hold
+SAMPLED_MATTER_COUNT = 12  # different matters that are opened in turn
 
 
 @dataclass(frozen=True)
@@ -34,7 +34,7 @@ class BenchmarkedPage:
     name: str
     ours: Callable[[], bytes]
     bare: Callable[[], bytes]
-    most_ratio: int | None = ORDINARY
+    most_ratio: int | None = ORDINARY_PAGE_RATIO
 
 
 def _build_resident_browser() -> Browser:
@@ -47,8 +47,8 @@ def _cycle_paths(rows: list[str]) -> Iterator[str]:
 
 
 def _sample_evenly(rows: list[str]) -> list[str]:
-    step = max(1, len(rows) // MANY)
-    return rows[::step][:MANY]
+    step = max(1, len(rows) // SAMPLED_MATTER_COUNT)
+    return rows[::step][:SAMPLED_MATTER_COUNT]
 
 
 def list_benchmarked_pages(now_day: str) -> list[BenchmarkedPage]:
@@ -73,16 +73,20 @@ def list_benchmarked_pages(now_day: str) -> list[BenchmarkedPage]:
         _build_page_route("matter_list", resident, reverse("voice:matters"), baseline_views.list_bare_matters),
         _build_rotating_matter_route("matter_detail", worker, "voice:matter_desk", numbers),
         _build_rotating_matter_route("thread_public", resident, "voice:thread", numbers),
-        _build_page_route("desk", worker, reverse("desk"), baseline_views.build_bare_desk_view(gh.path), COMBINED),
+        _build_page_route(
+            "desk", worker, reverse("desk"), baseline_views.build_bare_desk_view(gh.path), COMBINED_PAGE_RATIO
+        ),
         _build_intake_route(worker, gh, now_day),
         _build_page_route("register", resident, reverse("register"), baseline_views.list_bare_register_entries),
-        _build_page_route("office", office, reverse("reports:office"), baseline_views.list_returned_matters, COMBINED),
+        _build_page_route(
+            "office", office, reverse("reports:office"), baseline_views.list_returned_matters, COMBINED_PAGE_RATIO
+        ),
         _build_page_route(
             "search",
             worker,
             f"{reverse('search')}?q={quote('楼道')}",
             baseline_views.build_bare_search_view(gh.path, "楼道"),
-            COMBINED,
+            COMBINED_PAGE_RATIO,
         ),
         _build_page_route("unit", unit, reverse("voice:unit"), baseline_views.build_bare_unit_view(holder)),
         _build_page_route(
@@ -165,7 +169,7 @@ def _get_matter_number(voice: str) -> str:
 
 
 def _build_page_route(
-    name: str, browser: Browser, path: str, view: baseline_views.View, most_ratio: int = ORDINARY
+    name: str, browser: Browser, path: str, view: baseline_views.View, most_ratio: int = ORDINARY_PAGE_RATIO
 ) -> BenchmarkedPage:
     return BenchmarkedPage(
         name, lambda: browser.send_request(path), lambda: baseline_views.call_bare_view(view, path), most_ratio

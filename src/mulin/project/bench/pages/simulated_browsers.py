@@ -19,7 +19,7 @@ from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from mulin.core.access import sessions
 from mulin.core.access.models import Login
-from mulin.core.access.viewers import SLIPS
+from mulin.core.access.viewers import RECEIPTS_SESSION_KEY
 
 CSRF = "b" * 32
 
@@ -98,7 +98,7 @@ def build_signed_in_browser(login: Login, *, how: str) -> Browser:
     session[SESSION_KEY] = str(login.pk)
     session[BACKEND_SESSION_KEY] = sessions.BACKEND
     session[HASH_SESSION_KEY] = login.get_session_auth_hash()
-    session[sessions.HOW] = how
+    session[sessions.SIGN_IN_METHOD_KEY] = how
     session[sessions.SINCE] = int(timezone.now().timestamp())
     if login.kind == Login.Kind.STAFF:
         device, _new = TOTPDevice.objects.get_or_create(user=login, name="bench", confirmed=True)
@@ -112,7 +112,7 @@ def build_signed_in_browser(login: Login, *, how: str) -> Browser:
 def build_receipt_browser(number: str) -> Browser:
     """Return a browser whose session has already entered the secret of a voice's receipt."""
     session = SessionStore()
-    session[SLIPS] = [number]
+    session[RECEIPTS_SESSION_KEY] = [number]
     session.save()
     browser = Browser()
     browser.cookies[settings.SESSION_COOKIE_NAME] = session.session_key or ""

@@ -21,7 +21,7 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Cell, Column, Export, Link, Listing, Record, serve_list, serve_record
 from mulin.project.district import actions, forms
 from mulin.project.district.models import MethodCard, Offer, OfferState
-from mulin.project.district.policies import PUBLISH, SEE, require_district_access
+from mulin.project.district.policies import PUBLISH_PERMISSION, VIEW_PERMISSION, require_district_access
 from mulin.project.district.queries import list_active_streets
 from mulin.project.district.street import offers
 
@@ -34,7 +34,7 @@ def _build_card_context(file: str, **more: Any) -> dict[str, Any]:
     return {"sent": sent, "ancestors": ancestors, "texts": [pair for pair in texts if pair[1]], **more}
 
 
-@declare_page_access(verb=SEE)
+@declare_page_access(verb=VIEW_PERMISSION)
 def list_district_method_cards(request: Request) -> HttpResponse:
     """List the method cards that the sub-districts have published."""
     require_district_access(request.viewer)
@@ -52,7 +52,7 @@ def list_district_method_cards(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@declare_page_access(verb=SEE, post=True)
+@declare_page_access(verb=VIEW_PERMISSION, post=True)
 def show_district_method_card(request: Request, uuid: UUID) -> HttpResponse:
     """Show a method card, with the action that forwards it to other sub-districts."""
     by = request.viewer
@@ -76,7 +76,7 @@ def show_district_method_card(request: Request, uuid: UUID) -> HttpResponse:
     return serve_record(request, record, {"send": send}, next_step="send")
 
 
-@declare_page_access(verb=PUBLISH, post=True)
+@declare_page_access(verb=PUBLISH_PERMISSION, post=True)
 def show_method_card_offer(request: Request, uuid: UUID) -> HttpResponse:
     """Show a method card that the district offered to this sub-district, with accept and decline actions."""
     by = request.viewer
@@ -94,7 +94,9 @@ def show_method_card_offer(request: Request, uuid: UUID) -> HttpResponse:
             _("导入工作法"),
             accept_and_redirect,
             partial(
-                forms.AcceptOfferForm, places=list_permitted_places(by, PUBLISH), initial={"revision": offer.revision}
+                forms.AcceptOfferForm,
+                places=list_permitted_places(by, PUBLISH_PERMISSION),
+                initial={"revision": offer.revision},
             ),
             offered=offer.state != OfferState.TAKEN,
             success=_("已导入。"),

@@ -28,7 +28,7 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Cell
 from mulin.project.district.desk.cells import UNKNOWN, build_indicator_cell, build_nightly_job_cell
 from mulin.project.district.models import Alarm, Street
-from mulin.project.district.policies import RUN, SEE, require_district_access
+from mulin.project.district.policies import ADMIN_PERMISSION, VIEW_PERMISSION, require_district_access
 from mulin.project.district.queries import list_active_streets
 from mulin.project.district.totals import (
     DistrictIndicator,
@@ -176,7 +176,7 @@ def _describe_responding_streets(streets: Sequence[Street], now: datetime) -> st
     return _("%(n)s 个街道，%(fresh)s 个有应答") % {"n": len(streets), "fresh": fresh} if streets else ""
 
 
-@declare_page_access(verb=SEE, or_verb=RUN)
+@declare_page_access(verb=VIEW_PERMISSION, or_verb=ADMIN_PERMISSION)
 def show_district_overview(request: Request) -> HttpResponse:
     """Show every sub-district's figures in the fixed order, with the district totals."""
     require_district_access(request.viewer)

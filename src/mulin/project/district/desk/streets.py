@@ -21,7 +21,12 @@ from mulin.core.workbench import Action, Cell, Column, Export, Link, Listing, Re
 from mulin.project.district import actions, forms
 from mulin.project.district.desk.cells import build_connection_cell, build_nightly_job_cell
 from mulin.project.district.models import Alarm, Street, WitnessedCode
-from mulin.project.district.policies import RUN, SEE, has_sitewide_permission, require_district_access
+from mulin.project.district.policies import (
+    ADMIN_PERMISSION,
+    VIEW_PERMISSION,
+    has_sitewide_permission,
+    require_district_access,
+)
 
 TITLE = pgettext_lazy("menu", "街道接入")
 RECENT_DAYS, DIFFERING_DAYS = 14, 60
@@ -41,7 +46,7 @@ ALARM_EXPLANATIONS = {
 }
 
 
-@declare_page_access(verb=SEE, or_verb=RUN, post=True)
+@declare_page_access(verb=VIEW_PERMISSION, or_verb=ADMIN_PERMISSION, post=True)
 def list_connected_streets(request: Request) -> HttpResponse:
     """List the district's sub-districts, with removed ones last."""
     by, now = request.viewer, timezone.now()
@@ -55,7 +60,7 @@ def list_connected_streets(request: Request) -> HttpResponse:
             icon="rotate-ccw",
         )
     }
-    if has_sitewide_permission(by, RUN):
+    if has_sitewide_permission(by, ADMIN_PERMISSION):
         offered["add"] = Action(
             _("接入街道"),
             lambda form: actions.add_street(by=by, now=now, **form.cleaned_data).url,
@@ -102,7 +107,7 @@ def _build_street_context(street: Street) -> dict[str, Any]:
     }
 
 
-@declare_page_access(verb=SEE, or_verb=RUN, post=True)
+@declare_page_access(verb=VIEW_PERMISSION, or_verb=ADMIN_PERMISSION, post=True)
 def show_connected_street(request: Request, uuid: UUID) -> HttpResponse:
     """Show one sub-district with its alarms and witnessed check codes."""
     street = gate.get_visible_or_404(Street.objects.all(), request.viewer, "read", uuid=uuid)
@@ -145,10 +150,10 @@ def show_connected_street(request: Request, uuid: UUID) -> HttpResponse:
         facts="district/street_facts.html",
         context=lambda: _build_street_context(street),
     )
-    return serve_record(request, record, offered if has_sitewide_permission(request.viewer, RUN) else {})
+    return serve_record(request, record, offered if has_sitewide_permission(request.viewer, ADMIN_PERMISSION) else {})
 
 
-@declare_page_access(verb=SEE, or_verb=RUN, post=True)
+@declare_page_access(verb=VIEW_PERMISSION, or_verb=ADMIN_PERMISSION, post=True)
 def show_history_alarm(request: Request, uuid: UUID) -> HttpResponse:
     """Show an alarm about a sub-district's history, with the form to acknowledge it."""
     by = request.viewer

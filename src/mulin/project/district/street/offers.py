@@ -17,7 +17,7 @@ from mulin.core.records.locking import lock_row_or_404
 from mulin.core.refusals import Changed, require
 from mulin.project.district.entry_text import get_top_place, lock_district
 from mulin.project.district.models import Offer, OfferState
-from mulin.project.district.policies import PUBLISH
+from mulin.project.district.policies import PUBLISH_PERMISSION
 
 MAX_WAITING_OFFERS = 50
 
@@ -49,7 +49,7 @@ def accept_card_offer(*, offer: Offer, based_on: int, place: Place, by: Viewer, 
     """Import an offered method card with its origin; `based_on` is the revision that the user saw."""
     with transaction.atomic():
         offer = lock_row_or_404(Offer, pk=offer.pk)
-        gate.require_permission(by, PUBLISH, offer)
+        gate.require_permission(by, PUBLISH_PERMISSION, offer)
         if offer.revision != based_on:
             raise Changed(_("区里刚送来这条工作法的新一稿。请返回看过，再导入。"))
         method = _find_local_method_card(offer.card, offer.revision)
@@ -61,5 +61,5 @@ def accept_card_offer(*, offer: Offer, based_on: int, place: Place, by: Viewer, 
 
 def decline_card_offer(*, offer: Offer, by: Viewer) -> None:
     """Remove an offered method card from the task list; it can still be imported later."""
-    gate.require_permission(by, PUBLISH, offer)
+    gate.require_permission(by, PUBLISH_PERMISSION, offer)
     Offer.objects.filter(pk=offer.pk, state=OfferState.WAITING).update(state=OfferState.DECLINED)

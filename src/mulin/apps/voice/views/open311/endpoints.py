@@ -40,7 +40,7 @@ from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access
 
 SPECIFICATION = "http://wiki.open311.org/GeoReport_v2"
-CHANGED = "2026-11-24T08:00:00+08:00"  # when the services or their questions last changed
+SERVICES_CHANGED_AT = "2026-11-24T08:00:00+08:00"  # when the services or their questions last changed
 POSTS_PER_MINUTE = 60  # posts of one key
 TESTED = "TEST"
 _FORM = ("application/x-www-form-urlencoded", "multipart/form-data")
@@ -62,7 +62,7 @@ def open311_view(*, post: bool = False) -> Callable[[Method], Method]:
                     named[name], form = split_format_suffix(value)
             form = choose_response_format(request, form)
             try:
-                whole = _require_street()
+                whole = _require_subdistrict()
                 sent = request.GET
                 parsing.check_jurisdiction(sent.get("jurisdiction_id", "").strip(), whole, request.get_host())
                 response = view(request, whole, form, **named)
@@ -84,7 +84,7 @@ def open311_view(*, post: bool = False) -> Callable[[Method], Method]:
     return decorate_view
 
 
-def _require_street() -> Place:
+def _require_subdistrict() -> Place:
     found = find_subdistrict()
     if found is None:
         raise Wrong(404, _("这里还没有建好街道。"))
@@ -98,7 +98,7 @@ def show_open311_discovery(request: Request, whole: Place, form: str) -> HttpRes
         {
             "specification": SPECIFICATION,
             "url": request.build_absolute_uri(f"/open311/{way}"),
-            "changeset": CHANGED,
+            "changeset": SERVICES_CHANGED_AT,
             "type": kind,
             "formats": [kind.partition(";")[0] for kind in TYPES.values()],
         }
@@ -106,7 +106,7 @@ def show_open311_discovery(request: Request, whole: Place, form: str) -> HttpRes
     ]
     contact = _("%(street)s，值班电话 %(phone)s") if whole.phone else _("%(street)s，值班电话还没有登记")
     found = {
-        "changeset": CHANGED,
+        "changeset": SERVICES_CHANGED_AT,
         "contact": contact % {"street": whole.name, "phone": whole.phone},
         "key_service": _("请向%(street)s的管理员要 api_key；读不用密钥。") % {"street": whole.name},
         "endpoints": endpoints,
