@@ -134,7 +134,7 @@ def _needed(procedure):
     place = Place(kind="community")
     with mock.patch.multiple(
         queries,
-        procedure_on=lambda *_: procedure,
+        get_procedure_in_force=lambda *_: procedure,
         electorate=lambda *_: {"adults": 1000, "households": 400},
         representatives=lambda *_: [ServingMember(None, "代表")] * 41,
     ):

@@ -106,7 +106,7 @@ def attempt(*target):
     except command.NotMoved as no:
         print(no)
 command._run = furnish
-with patch.object(copying, "copy", copy):
+with patch.object(copying, "copy_all_tables", copy):
     attempt(f"sqlite:///{Path(FILE).parent}/other/mulin.sqlite3", "")
 change(0)
 attempt(TARGET, "street_w")

@@ -71,7 +71,7 @@ class Poll:
     @property
     def elected(self):
         file = self.file
-        return [file.name(key) for keys in file.state.seated.values() for key in keys]
+        return [file.get_candidate_name(key) for keys in file.state.seated.values() for key in keys]
 
     def hang(self, kind, days_ago=0, **more):
         scheduling.post_election_notices(

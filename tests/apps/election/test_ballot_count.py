@@ -32,7 +32,7 @@ from tests.apps.election.election_setup import CREW, FOUR_WIN, Poll
 
 def on_ballot(poll):
     file = poll.file
-    return [file.name(key) for _post, key in ballots.build_next_ballot(file.state).lines]
+    return [file.get_candidate_name(key) for _post, key in ballots.build_next_ballot(file.state).lines]
 
 
 def said(poll):
@@ -299,7 +299,9 @@ def test_a_result_that_took_such_a_nomination_for_a_namesake_still_verifies(hall
     """Earlier releases counted her name, written in, for neither."""
     candidates.withdraw_candidate(order=1, reason="职务填错了", **hall.nominate("冯三", "head").how)
     with monkeypatch.context() as earlier:
-        earlier.setattr(ElectionFile, "key_of", lambda file, _vote: lambda name: _key_written_in(file, name))
+        earlier.setattr(
+            ElectionFile, "build_write_in_resolver", lambda file, _vote: lambda name: _key_written_in(file, name)
+        )
         hall.seven().vote([Reading("---oooo", (("head", "冯三"),))] * 41)
     assert hall.elected[0] != "冯三"
     assert list(checks.run_integrity_checks()) == []

@@ -107,7 +107,7 @@ def test_the_entries_alone_give_the_same_people_after_every_step(world, seed):
         elected, in_office = work_out((verb, json.loads(payload)) for verb, payload in entries)
         file = poll.file
         assert {post: set(keys) for post, keys in file.state.seated.items()} == elected
-        names = {file.name(key) for keys in elected.values() for key in keys if in_office}
+        names = {file.get_candidate_name(key) for keys in elected.values() for key in keys if in_office}
         assert {one.holder_name for one in list_office_holders(world.committee, poll.today)} == names
     assert {"recount_ordered", "election_annulled"} & {verb for verb, _payload in entries}
     assert list(checks.run_integrity_checks()) == []

@@ -48,8 +48,8 @@ def test_a_later_day_counts_only_once_it_is_agreed(which, same, days):
 
 def test_a_day_that_was_asked_for_lapses_when_a_pause_reaches_it():
     (promise,) = step(promised(6), "date_proposed", id="6", due="2026-03-09").promises
-    assert [promise.moved(date(2026, 3, day)).wanted for day in (8, 9)] == [date(2026, 3, 9), None]
-    assert promise.moved(date(2026, 3, 8)).moved(date(2026, 3, 6)).first is None
+    assert [promise.with_due_date(date(2026, 3, day)).wanted for day in (8, 9)] == [date(2026, 3, 9), None]
+    assert promise.with_due_date(date(2026, 3, 8)).with_due_date(date(2026, 3, 6)).first is None
 
 
 def test_a_milestone_beyond_the_units_own_reach_waits_for_a_yes():

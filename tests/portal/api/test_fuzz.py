@@ -33,8 +33,8 @@ schema = schemathesis.openapi.from_wsgi("/api/openapi.json", application)
 def rows(db: None, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     cache.clear()
     make(outlined())
-    for module in (api_endpoints, endpoints):
-        monkeypatch.setattr(module, "A_MINUTE", 1_000_000)
+    monkeypatch.setattr(api_endpoints, "REQUESTS_PER_MINUTE", 1_000_000)
+    monkeypatch.setattr(endpoints, "POSTS_PER_MINUTE", 1_000_000)
     signals = (request_started, request_finished)
     for signal in signals:  # a server closes its connection after each request; the test's transaction lives on it
         signal.disconnect(close_old_connections)

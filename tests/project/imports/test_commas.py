@@ -9,7 +9,7 @@ CALLS = "时间,内容\n2025-11-03,灯坏了, 三天了,,请快修\n2025-11-04,�
 
 
 def words(draft):
-    return [draft.text(line, "words") for line in draft.sheet.lines]
+    return [draft.get_raw_text(line, "words") for line in draft.sheet.lines]
 
 
 @pytest.mark.parametrize(

@@ -157,7 +157,7 @@ def test_the_address_may_name_the_community():
 def test_the_parts_of_a_long_list_share_their_buildings():
     draft = ask("姓名,住址\n赵春兰,桂花园3幢201\n钱秋生,桂花园3幢202\n赵春兰,银河湾3幢201\n")
     for start in range(3):
-        part, how = draft.sheet.part(start, start + 1), {"by": SYSTEM, "now": timezone.now()}
+        part, how = draft.sheet.slice_rows(start, start + 1), {"by": SYSTEM, "now": timezone.now()}
         assert import_list(
             IMPORT_TYPES["people"], part, draft.mapped, community=draft.community, whole=draft.sheet, **how
         ).new

@@ -28,11 +28,11 @@ LIST = "姓名,门牌\n王桂芳,3-201\n李四,3-202\n"
 def ask_which(draft):
     title, second = draft.sheet.title, draft.sheet.lines[1].number
     clear = {"preselected": "all", "evidence": "标题说都要。"} if "都要" in title else {}
-    answer = draft.ask(
+    answer = draft.ask_question(
         ImportQuestion("which", "要哪几位？", CHOICES, default="all" if "旧表" in title else "", **clear)
     )
     if answer == "first":
-        draft.leave_out([second])
+        draft.skip_rows([second])
     elif answer == "back":
         draft.reject_row(second, "name", "说了退回。")
     elif answer == "born":

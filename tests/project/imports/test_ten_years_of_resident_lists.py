@@ -165,7 +165,7 @@ class Town:
             return answers[-1]
 
         last = max(Person.records.values_list("pk", flat=True), default=0)
-        with patch.object(ResidentIndex, "meant", heard):
+        with patch.object(ResidentIndex, "match_row", heard):
             plan = job.check(sheet, guess_column_mapping(PEOPLE, sheet.head))
         job.write(ImportJournal())
         new = list(Person.objects.filter(pk__gt=last).order_by("pk"))

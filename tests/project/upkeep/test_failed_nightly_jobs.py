@@ -49,7 +49,7 @@ def test_it_is_sent_in_the_morning_once_a_day_and_again_after_a_refusal(monkeypa
     monkeypatch.setenv("MULIN_ALERT_TO", "00000000001，zhou@example.invalid")
     gateways = {"sms": Mock(spec=["send"]), "email": Mock(spec=["send"])}
     gateways["email"].send.side_effect = [OSError, None, None]
-    monkeypatch.setattr(alerts.backends, "port", gateways.get)
+    monkeypatch.setattr(alerts.backends, "find_channel_backend", gateways.get)
     monkeypatch.setattr(alerts, "list_operator_alarms", lambda *_: [])  # whatever the disk of this machine
     sender, counts = alerts.AlertSender(), []
     for hours in (1, 7, 8, 9, 31):

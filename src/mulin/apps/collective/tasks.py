@@ -115,7 +115,7 @@ def register_tasks() -> None:
             "payout",
             "?do=pay",
             rows=lambda viewer, _now: Payout.objects.filter(
-                viewer.scope(KEEPER_PERMISSION, "books__place_path"), state="decided"
+                viewer.build_scope_filter(KEEPER_PERMISSION, "books__place_path"), state="decided"
             ),
             day="pay_on",
             text="title",

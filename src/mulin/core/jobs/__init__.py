@@ -7,7 +7,7 @@ where its last finished step ended, and no step counts twice.
     jobs.register("people.list", run, title=_("导入居民名单"))          # in AppConfig.ready
     jobs.ask("people.list", by=viewer, now=now, key=token, facts={"upload": str(uuid)})
 
-    def run(work: Work) -> None:
+    def run(work: JobRun) -> None:
         for start in range(work.cursor.get("row", 0), len(rows), 200):
             with work.step(done=start + 200, size=len(rows), row=start + 200):
                 write(rows[start : start + 200])

@@ -75,7 +75,7 @@ def _serve_cardless_form(request: Request, number: str, *, helping: bool) -> Htt
                 f"join:{rate_limits.get_client_ip(request)}", limit=SIGN_UPS_AN_HOUR, window=HOUR, now=file.now
             )
             require(allowed, _("这个网络上报名的太多了。请过一个小时再报，或者给社区打电话。"))
-            said = {"number": number} | form.arguments()
+            said = {"number": number} | form.build_action_arguments()
             receipt = cardless.sign_up_without_card(by=request.viewer, now=file.now, **said)
             return _redirect_with_receipts(
                 request, said["number"], [receipt, *read_receipt_cookie(request, said["number"])]

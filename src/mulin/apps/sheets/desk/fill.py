@@ -253,7 +253,7 @@ class FillPage:
         }
         if self.request.method != "POST" and "do" not in self.request.GET:
             context["changes"] = compare_with_previous_list(self.fill, opened, self.plan)
-            context["preview"].log_looks()  # type: ignore[attr-defined]
+            context["preview"].log_previewed_people()  # type: ignore[attr-defined]
         return context
 
 

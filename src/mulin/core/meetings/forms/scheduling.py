@@ -60,7 +60,7 @@ class ProcedureChoiceForm(TokenForm):
 
     def __init__(self, *args: Any, procedures: Iterable[Procedure], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["way"].offer(procedures)  # type: ignore[attr-defined]
+        self.fields["way"].set_procedure_choices(procedures)  # type: ignore[attr-defined]
 
     def clean(self) -> dict[str, Any]:
         """Split the chosen value into `procedure` and `kind`."""
