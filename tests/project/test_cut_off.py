@@ -27,7 +27,7 @@ owner, name, after, *words = sys.argv[1:]
 if words[0] == "restore":
     os.environ["MULIN_HOME"] = words[-1] + "/.restoring"
     os.makedirs(os.environ["MULIN_HOME"], exist_ok=True)
-from mulin.project.ready import prepare
+from mulin.project.django_setup import prepare
 prepare()
 module = import_module(owner.partition(":")[0])
 thing = getattr(module, owner.partition(":")[2]) if ":" in owner else module

@@ -211,7 +211,7 @@ def test_a_worker_killed_ten_times_doubles_nobody_and_loses_nobody(tmp_path: Pat
     town = build()
     browser = client("worker", town.gh)
     bring(browser, the_list())
-    with nursery("project.imports.test_long_lists", "child", tmp_path) as cradle:
+    with nursery("project.imports.test_background_imports", "child", tmp_path) as cradle:
         for index in range(10):
             assert cradle.killed_after(f"{index + 1} {settings.MEDIA_ROOT}", 1 + index % 2)
         list(cradle.child(f"12 {settings.MEDIA_ROOT}"))
