@@ -27,7 +27,7 @@ import datetime, sys
 from django.core.management import call_command
 from mulin.core.records import attachments
 from mulin.project.demo import build
-attachments.EDGE = 32  # photos would be half of the archive
+attachments.MAX_LONG_EDGE = 32  # photos would be half of the archive
 call_command("migrate", verbosity=0)
 options = build.DemoOptions(datetime.date(2026, 12, 1), residents=int(sys.argv[1]), communities=sys.argv[2:])
 build.seed_database(options)

@@ -22,10 +22,10 @@ import mulin
 SOURCE = Path(mulin.__file__).parent
 # For each function of the gate: its kind of question, and the positions of the rows and of the purpose or verb.
 SIGNATURES = {
-    "gate.visible": ("visible", 0, 2),
-    "gate.get": ("visible", 0, 2),
-    "gate.may": ("may", 2, 1),
-    "gate.need": ("may", 2, 1),
+    "gate.filter_visible": ("visible", 0, 2),
+    "gate.get_visible_or_404": ("visible", 0, 2),
+    "gate.has_permission": ("may", 2, 1),
+    "gate.require_permission": ("may", 2, 1),
 }
 PARAMETERS = {"purpose": "visible", "verb": "may"}
 
@@ -94,7 +94,7 @@ class _Function:
         if isinstance(node, ast.Name) and node.id in self.known:
             return self.known[node.id]
         if isinstance(node, ast.Call):
-            if ast.unparse(node.func) in {"gate.get", "gate.visible"}:
+            if ast.unparse(node.func) in {"gate.get_visible_or_404", "gate.filter_visible"}:
                 return self.infer(node.args[0])
             return self.infer(node.func)
         found = _lookup(node, self.names)

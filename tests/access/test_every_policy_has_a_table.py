@@ -13,7 +13,7 @@ from mulin.apps.care.models import Visit
 from mulin.apps.voice.models import Matter
 from mulin.core import gate
 from mulin.core.access.models import Card
-from tests.access.gate_calls import find_gate_calls, find_special_cases
+from tests.access.gate_calls import SIGNATURES, find_gate_calls, find_special_cases
 from tests.access.tables import Question, Table, parse_table
 from tests.access.town import Town
 
@@ -51,6 +51,7 @@ def test_every_purpose_and_verb_that_the_source_asks_is_in_a_table(asked):
     """Where the model of a call is unknown, a table of the same app or of core must have the question."""
     calls = find_gate_calls()
     assert {("visible", "export", Visit), ("may", "answer", Matter)} <= {call[:3] for call in calls}
+    assert all(name.removeprefix("gate.") in vars(gate) for name in SIGNATURES)
 
     def candidates(module: str) -> list[type[Model]]:
         app = ".".join(module.split(".")[:3]) if module.startswith("mulin.apps.") else "mulin"

@@ -135,8 +135,8 @@ def _needed(procedure):
     with mock.patch.multiple(
         queries,
         get_procedure_in_force=lambda *_: procedure,
-        electorate=lambda *_: {"adults": 1000, "households": 400},
-        representatives=lambda *_: [ServingMember(None, "代表")] * 41,
+        count_electorate=lambda *_: {"adults": 1000, "households": 400},
+        list_representatives=lambda *_: [ServingMember(None, "代表")] * 41,
     ):
         return {
             one.way: one.needed

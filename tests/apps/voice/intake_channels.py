@@ -31,7 +31,7 @@ from tests.apps.voice.wechat import fake_wechat
 from tests.browsers import signed_in
 from tests.world import NOON, World
 
-CALLS = re.compile(r"\bintake\.record\(")
+CALLS = re.compile(r"\bintake\.record_voice\(")
 
 
 @dataclass(frozen=True)
@@ -43,7 +43,7 @@ class Answer:
 
 
 class Door(ABC):
-    """A way in. `module` is the one that calls `intake.record`."""
+    """A way in. `module` is the one that calls `intake.record_voice`."""
 
     module = ""
     channel = ""
@@ -117,7 +117,7 @@ class ChatGroup(Line):
 class PastedChat(Line):
     """A message that is pasted, previewed and ticked."""
 
-    module, channel = "apps.voice.desk.chat", Channel.GROUP
+    module, channel = "apps.voice.desk.pasted_chat", Channel.GROUP
     address, longest, asks_back = "/desk/say/chat/", "30000", False
 
     def say(self, words: str, name: str = "") -> Answer:
@@ -174,7 +174,7 @@ class Diary(Line):
 class Web(Door):
     """One's own phone, without an account."""
 
-    module, channel, bound = "apps.voice.views.say", Channel.WEB, "mulin.apps.voice.views.rate_limit.DAILY_LIMIT"
+    module, channel, bound = "apps.voice.views.intake", Channel.WEB, "mulin.apps.voice.views.rate_limit.DAILY_LIMIT"
 
     def prepare(self) -> None:
         self.client = Client()
@@ -269,7 +269,7 @@ class FromFile(Door):
 class Program(Door):
     """GeoReport v2. What is refused was never taken from the program: its words stay where they are."""
 
-    module, channel, asks_back = "apps.voice.actions.posting", Channel.OPEN311, False
+    module, channel, asks_back = "apps.voice.actions.open311_intake", Channel.OPEN311, False
     bound, refused = "mulin.apps.voice.views.open311.endpoints.POSTS_PER_MINUTE", "递得太多了"
     gives_back = False
 

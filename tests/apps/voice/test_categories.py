@@ -162,8 +162,8 @@ def test_old_versions_lose_their_bytes_not_their_figures(world: World) -> None:
 
 
 def test_figures_of_a_measured_version_are_on_the_page(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    for module in ("lesson", "model"):
-        monkeypatch.setattr(f"mulin.engines.text.{module}.MEASURED", 20)
+    for module in ("training", "model"):
+        monkeypatch.setattr(f"mulin.engines.text.{module}.MIN_EXAMPLES_TO_MEASURE", 20)
     long = "，已经说过好几回了，请社区早点来看一看，老人孩子都不方便，等你们的回音，谢谢大家帮忙。"
     for matter in lesson(world):
         words = matter.thread.voice.words

@@ -37,7 +37,7 @@ def kill(times: int, home: Path) -> None:
     """Kill a writer as often as said, each time in the middle of its work, then count what it had acknowledged."""
     build()
     acknowledged: list[str] = []
-    with nursery("apps.voice.test_hard_knocks", "write", home) as cradle:
+    with nursery("apps.voice.test_crashes_and_concurrency", "write", home) as cradle:
         for index in range(times):
             said = cradle.killed_after("", 1 + index % 3, pause=0.0017 * (index % 23))
             acknowledged += [number for number in said if NUMBER.fullmatch(number)]  # the last may be cut off

@@ -59,10 +59,10 @@ from datetime import datetime, timedelta, UTC
 from django.conf import settings
 from django.db import connection
 settings.DATABASES["default"]["NAME"] = connection.settings_dict["NAME"] = sys.argv[1]
-from mulin.core.access import limits
+from mulin.core.access import rate_limits
 now = datetime(2026, 11, 24, tzinfo=UTC)
 sys.stdout.write("ready\\n"); sys.stdout.flush(); sys.stdin.readline()
-hits = [limits.hit("password:x", limit=50, window=timedelta(minutes=15), now=now) for _ in range(40)]
+hits = [rate_limits.consume_attempt("password:x", limit=50, window=timedelta(minutes=15), now=now) for _ in range(40)]
 print(sum(hits))
 """
 

@@ -17,7 +17,7 @@ def kill(times: int, home: Path) -> None:
     rows = 6 * times
     job = ask(rows)
     killed = 0
-    with nursery("core.jobs.rows", "child", home) as cradle:
+    with nursery("core.jobs.counting_job", "child", home) as cradle:
         for index in range(times):
             said = cradle.killed_after(str(index + 1), 1 + index % 4)
             killed += bool(said)

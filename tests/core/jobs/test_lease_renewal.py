@@ -78,7 +78,7 @@ def test_whoever_lost_the_lease_meanwhile_has_no_effect() -> None:
 def test_after_a_kill_another_takes_it_within_minutes(tmp_path: Path) -> None:
     know()
     job = ask()
-    with nursery("core.jobs.test_held", "reckon_for_long", tmp_path) as cradle:
+    with nursery("core.jobs.test_lease_renewal", "reckon_for_long", tmp_path) as cradle:
         assert cradle.killed_after("", 1) == ["reckoning"]
     assert not list_claimable_jobs(timezone.now()).exists()
     know(lambda work: count(0))

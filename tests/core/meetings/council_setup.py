@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any
@@ -33,13 +34,13 @@ class Hall:
     def row(self) -> Meeting:
         return Meeting.objects.select_related("thread", "convenor").get(thread__number=self.number)
 
-    def does(self, name: str, moment: datetime, /, **facts: Any) -> Any:
+    def does(self, action: Callable[..., Any], moment: datetime, /, **facts: Any) -> Any:
         """One action of the secretary at a moment."""
-        return getattr(actions, name)(number=self.number, by=self.town.secretary, now=moment, **facts)
+        return action(number=self.number, by=self.town.secretary, now=moment, **facts)
 
     def come(self, *people: Person, minute: float = -5) -> None:
         for person in people:
-            self.seats[person] = self.does("sign_in", at(minute), person=person).uuid
+            self.seats[person] = self.does(actions.sign_in_attendee, at(minute), person=person).uuid
 
 
 def council(members: int = 21, procedure: str = "council", *, posted: bool = True) -> Hall:
@@ -50,10 +51,10 @@ def council(members: int = 21, procedure: str = "council", *, posted: bool = Tru
     )
     hall = Hall(town, opened.thread.number, [], {})
     hall.people = [add_person(name=f"成员{n}", place=town.door, by=SYSTEM, now=NOW) for n in range(members)]
-    hall.does("add_item", NOW, title="北门装道闸")
-    hall.does("call", NOW, starts_at=START, room="二楼")
-    hall.does("enlist", NOW, lines=[actions.NewRollLine("member", person) for person in hall.people])
-    hall.does("send_material", NOW, order=1, text="两种道闸的报价")
+    hall.does(actions.add_agenda_item, NOW, title="北门装道闸")
+    hall.does(actions.call_meeting, NOW, starts_at=START, room="二楼")
+    hall.does(actions.add_to_roll, NOW, lines=[actions.NewRollLine("member", person) for person in hall.people])
+    hall.does(actions.publish_item_material, NOW, order=1, text="两种道闸的报价")
     if posted:
-        hall.does("post_notice", NOW, posted_at=NOW, where="东门宣传栏")
+        hall.does(actions.record_notice_posted, NOW, posted_at=NOW, where="东门宣传栏")
     return hall

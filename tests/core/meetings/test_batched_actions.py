@@ -30,7 +30,7 @@ def test_a_long_sheet_takes_no_more_queries_than_a_short_one():
     asked = []
     for minute, people in enumerate((hall.people[1:2], hall.people[2:])):
         with CaptureQueriesContext(connection) as made:
-            hall.does("sign_in_sheet", at(minute), lines=[SignInLine(person=one) for one in people])
+            hall.does(actions.record_sign_in_sheet, at(minute), lines=[SignInLine(person=one) for one in people])
         asked.append(len(made))
     assert asked[0] == asked[1]
     assert queries.compute_meeting_headcount(hall.row, at(5)).present == 12
@@ -49,7 +49,7 @@ def test_each_line_of_a_sheet_knows_of_those_above_it_and_is_refused_alone():
         SignInLine(name="周老师", unit=hall.town.committee),
         SignInLine(person=second, at=at(5), went=at(4)),
     ]
-    came, back, *refused, guest, namesake, too_early = hall.does("sign_in_sheet", at(30), lines=lines)
+    came, back, *refused, guest, namesake, too_early = hall.does(actions.record_sign_in_sheet, at(30), lines=lines)
     assert came == back == refused[0].seat
     assert [type(one) for one in (*refused, namesake, too_early)] == [AlreadyThere, Refusal, Namesake, Refusal]
     assert namesake.seat == guest
@@ -61,10 +61,10 @@ def test_each_line_of_a_sheet_knows_of_those_above_it_and_is_refused_alone():
 def test_a_refused_line_can_be_sent_again_and_a_done_one_changes_nothing():
     hall = council(1)
     lines = [SignInLine(person=hall.people[0], act=uuid4())]
-    assert "离开会还早" in str(hall.does("sign_in_sheet", NOW, lines=lines)[0])
-    seats = hall.does("sign_in_sheet", at(0), lines=lines)
+    assert "离开会还早" in str(hall.does(actions.record_sign_in_sheet, NOW, lines=lines)[0])
+    seats = hall.does(actions.record_sign_in_sheet, at(0), lines=lines)
     entries = Entry.objects.count()
-    assert hall.does("sign_in_sheet", at(9), lines=lines) == seats == [Attendance.objects.get()]
+    assert hall.does(actions.record_sign_in_sheet, at(9), lines=lines) == seats == [Attendance.objects.get()]
     assert (Entry.objects.count(), hall.row.thread.changed_at) == (entries, at(0))
 
 
@@ -74,7 +74,7 @@ def test_a_kept_meeting_is_read_once():
         CaptureQueriesContext(connection) as made,
         actions.batch_meeting_actions(hall.number, by=hall.town.secretary, now=NOW),
     ):
-        orders = [hall.does("add_item", NOW, title=title).order for title in ("路灯", "长凳", "车棚")]
+        orders = [hall.does(actions.add_agenda_item, NOW, title=title).order for title in ("路灯", "长凳", "车棚")]
     assert orders == [2, 3, 4]
     assert sum('FROM "records_entry"' in one["sql"] for one in made) == 1
     assert list(checks.run_integrity_checks()) == []
@@ -85,15 +85,15 @@ def test_a_kept_meeting_forgets_what_was_undone():
     by = hall.town.secretary
     with actions.batch_meeting_actions(hall.number, by=by, now=NOW):
         with pytest.raises(KeyError), write_to_register(by=by, now=NOW):  # noqa: PT012
-            hall.does("add_item", NOW, title="路灯")
+            hall.does(actions.add_agenda_item, NOW, title="路灯")
             raise KeyError
-        assert hall.does("add_item", NOW, title="长凳").order == 2
+        assert hall.does(actions.add_agenda_item, NOW, title="长凳").order == 2
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_actions_on_a_kept_meeting_ask_the_gate_and_fail_together():
     hall = council(1)
     with pytest.raises(Http404), actions.batch_meeting_actions(hall.number, by=hall.town.secretary, now=NOW):  # noqa: PT012
-        hall.does("add_item", NOW, title="路灯")
+        hall.does(actions.add_agenda_item, NOW, title="路灯")
         actions.add_agenda_item(number=hall.number, title="车棚", by=ANONYMOUS, now=NOW)
     assert hall.row.agenda.count() == len(queries.load_meeting_state(hall.row).items) == 1

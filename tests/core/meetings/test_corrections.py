@@ -26,16 +26,16 @@ pytestmark = pytest.mark.django_db
 
 def test_other_words_than_those_on_the_wall_are_not_voted_on() -> None:
     hall = council(3, posted=False)
-    hall.does("correct_item", NOW, order=1, title="南门装道闸")
-    hall.does("add_item", NOW, title="写错了")
-    hall.does("strike_item", NOW, order=2, reason="写错了")
-    hall.does("post_notice", NOW, posted_at=NOW, where="东门")
+    hall.does(actions.correct_agenda_item, NOW, order=1, title="南门装道闸")
+    hall.does(actions.add_agenda_item, NOW, title="写错了")
+    hall.does(actions.remove_agenda_item, NOW, order=2, reason="写错了")
+    hall.does(actions.record_notice_posted, NOW, posted_at=NOW, where="东门")
     with pytest.raises(Refusal, match="仅有的"):
-        hall.does("strike_item", NOW, order=1, reason="不想议")
+        hall.does(actions.remove_agenda_item, NOW, order=1, reason="不想议")
     for title, unannounced in (("南门不装道闸", True), ("南门装道闸", False)):
-        hall.does("correct_item", at(-60), order=1, title=title)
+        hall.does(actions.correct_agenda_item, at(-60), order=1, title=title)
         assert queries.load_meeting_state(hall.row).items[1].unannounced == unannounced
-    assert hall.does("add_item", NOW, title="再一项").order == 3
+    assert hall.does(actions.add_agenda_item, NOW, title="再一项").order == 3
     assert not list(checks.run_integrity_checks())
 
 
@@ -43,25 +43,25 @@ def test_a_vote_that_rested_on_somebody_who_never_came_is_questioned() -> None:
     hall = council(3)
     never, mover, seconder = hall.people
     act = uuid4()
-    hall.does("sign_in", at(-5), person=never, act=act)
+    hall.does(actions.sign_in_attendee, at(-5), person=never, act=act)
     hall.come(mover, seconder)
-    hall.does("open_session", at(0))
+    hall.does(actions.open_meeting_sitting, at(0))
     how = {"number": hall.number, "by": hall.town.secretary, "now": at(5)}
     motion = room.propose_motion(item=1, text="装", mover=hall.seats[mover], **how).uuid
     room.second_motion(motion=motion, seat=hall.seats[seconder], **how)
     room.close_debate(motion=motion, **how)
     room.record_vote_count(motion=motion, counts=[ChannelCount("hand", 3, 0, 0)], **how)
     with pytest.raises(Refusal, match="议起来了"):
-        hall.does("correct_item", at(6), order=1, title="别的")
+        hall.does(actions.correct_agenda_item, at(6), order=1, title="别的")
     with pytest.raises(Refusal, match="有人来过"):
-        hall.does("strike_sign_in", at(6), seat=hall.seats[mover])
-    hall.does("strike_sign_in", at(6), seat=act)
+        hall.does(actions.remove_sign_in, at(6), seat=hall.seats[mover])
+    hall.does(actions.remove_sign_in, at(6), seat=act)
     state = queries.load_meeting_state(hall.row)
     assert find_vote_invalidity(state, load_room_state(hall.row).motions[str(motion)])
     people = list_room_attendees(hall.row, state, hall.town.secretary, at(6))
     assert ([one.n for one in people], get_attendee_by_name(people, "3").name) == ([2, 3], seconder.name)
     with pytest.raises(Refusal, match="已经去掉"):
-        hall.does("sign_in", at(7), person=never, act=act)
+        hall.does(actions.sign_in_attendee, at(7), person=never, act=act)
     assert not list(checks.run_integrity_checks())
 
 

@@ -27,33 +27,33 @@ def nothing_found():
 def test_a_council_loses_its_quorum_is_called_again_and_decides():
     hall = council()
     hall.come(*hall.people[:14])
-    hall.does("take_chair", at(-1), seat=hall.seats[hall.people[0]])
-    assert hall.does("open_session", at(0)).phase == "open"
+    hall.does(actions.record_meeting_chair, at(-1), seat=hall.seats[hall.people[0]])
+    assert hall.does(actions.open_meeting_sitting, at(0)).phase == "open"
     assert queries.list_procedure_violations(hall.row, "vote", at(41), 1) == []
     with pytest.raises(Refusal, match="够法定人数"):
-        hall.does("break_off", at(41))
-    hall.does("sign_out", at(42), seat=hall.seats[hall.people[13]])
+        hall.does(actions.adjourn_without_quorum, at(41))
+    hall.does(actions.sign_out_attendee, at(42), seat=hall.seats[hall.people[13]])
     (lost,) = queries.list_procedure_violations(hall.row, "vote", at(50), 1)
     assert lost.words == "19:42 起不足法定人数：应到 21，在场 13，至少要 14。"
-    broken = hall.does("break_off", at(50)).broken[0]
+    broken = hall.does(actions.adjourn_without_quorum, at(50)).broken[0]
     assert (broken.entitled, broken.present, hall.row.state) == (21, 13, "inquorate")
     nothing_found()
 
     with pytest.raises(Refusal, match="另外定时间"):
-        hall.does("sign_in", at(55), person=hall.people[20])
+        hall.does(actions.sign_in_attendee, at(55), person=hall.people[20])
     again = START + timedelta(days=7)
-    hall.does("call", at(60), starts_at=again, room="二楼")
+    hall.does(actions.call_meeting, at(60), starts_at=again, room="二楼")
     assert list(hall.row.agenda.values_list("title", flat=True)) == ["北门装道闸"]
     assert queries.load_meeting_state(hall.row).sitting == 2
     with pytest.raises(Refusal, match="没有贴出通知"):
-        hall.does("open_session", again)
-    hall.does("post_notice", at(70), posted_at=at(70), where="东门宣传栏")
+        hall.does(actions.open_meeting_sitting, again)
+    hall.does(actions.record_notice_posted, at(70), posted_at=at(70), where="东门宣传栏")
     for person in hall.people:
-        hall.does("sign_in", again, person=person)
+        hall.does(actions.sign_in_attendee, again, person=person)
     assert queries.compute_meeting_headcount(hall.row, again).words() == "应到 21，在场 21"
-    hall.does("open_session", again)
-    hall.does("dispose", again + timedelta(hours=1), order=1, text="装刷卡道闸")
-    hall.does("close", again + timedelta(hours=1))
+    hall.does(actions.open_meeting_sitting, again)
+    hall.does(actions.record_item_result, again + timedelta(hours=1), order=1, text="装刷卡道闸")
+    hall.does(actions.close_meeting, again + timedelta(hours=1))
     assert hall.row.state == "held"
     assert hall.row.thread.due is not None  # by when the minutes are wanted
     nothing_found()
@@ -66,19 +66,21 @@ def test_a_council_loses_its_quorum_is_called_again_and_decides():
 
 
 def test_a_notice_that_hung_late_is_refused_and_one_for_another_day_hangs_anew():
-    hall = council(3, posted=False)
+    hall, eve = council(3, posted=False), START - timedelta(days=1)
     with pytest.raises(Refusal, match="通知少 2 天：要提前 3 天"):
-        hall.does("post_notice", START - timedelta(days=1), posted_at=START - timedelta(days=1), where="东门")
+        hall.does(
+            actions.record_notice_posted, START - timedelta(days=1), posted_at=START - timedelta(days=1), where="东门"
+        )
     with pytest.raises(Refusal, match="将来"):
-        hall.does("post_notice", NOW, posted_at=NOW + timedelta(hours=1), where="东门")
-    hall.does("post_notice", NOW, posted_at=NOW, where="东门", photo=photo())
+        hall.does(actions.record_notice_posted, NOW, posted_at=NOW + timedelta(hours=1), where="东门")
+    hall.does(actions.record_notice_posted, NOW, posted_at=NOW, where="东门", photo=photo())
     (notice,) = queries.load_meeting_state(hall.row).notices
     assert Attachment.objects.get(role="notice", audience="public").sha256 == notice.photo
-    hall.does("call", NOW, starts_at=START, room="三楼")
+    hall.does(actions.call_meeting, NOW, starts_at=START, room="三楼")
     assert (
         len(queries.load_meeting_state(hall.row).notices) == 1
     )  # another room on the same evening: it still tells the day
-    hall.does("call", NOW, starts_at=START + timedelta(days=1), room="三楼")
+    hall.does(actions.call_meeting, NOW, starts_at=START + timedelta(days=1), room="三楼")
     assert queries.load_meeting_state(hall.row).notices == ()
     assert [
         one.code for one in queries.list_procedure_violations(hall.row, "open", START + timedelta(days=1)) if one.blocks
@@ -88,10 +90,10 @@ def test_a_notice_that_hung_late_is_refused_and_one_for_another_day_hangs_anew()
 
 def test_what_comes_after_the_notice_may_be_talked_about_not_voted_on():
     hall = council(3)
-    hall.does("add_item", NOW, title="再加一件")
-    hall.does("send_material", START - timedelta(days=1), order=2, text="昨天才写好")
+    hall.does(actions.add_agenda_item, NOW, title="再加一件")
+    hall.does(actions.publish_item_material, START - timedelta(days=1), order=2, text="昨天才写好")
     hall.come(*hall.people)
-    hall.does("open_session", at(0))
+    hall.does(actions.open_meeting_sitting, at(0))
     assert queries.list_procedure_violations(hall.row, "vote", at(1), 1) == []
     assert [one.code for one in queries.list_procedure_violations(hall.row, "vote", at(1), 2)] == [
         "unannounced",
@@ -101,14 +103,14 @@ def test_what_comes_after_the_notice_may_be_talked_about_not_voted_on():
 
 def test_material_that_was_in_their_hands_on_paper_counts_from_that_day():
     hall = council(3)
-    hall.does("add_item", NOW, title="再加一件")
+    hall.does(actions.add_agenda_item, NOW, title="再加一件")
     late = START - timedelta(days=1)
-    hall.does("send_material", late, order=2, text="上个月就发过", handed_at=NOW)
+    hall.does(actions.publish_item_material, late, order=2, text="上个月就发过", handed_at=NOW)
     hall.come(*hall.people)
-    hall.does("open_session", at(0))
+    hall.does(actions.open_meeting_sitting, at(0))
     assert [one.code for one in queries.list_procedure_violations(hall.row, "vote", at(1), 2)] == ["unannounced"]
     with pytest.raises(Refusal, match="将来"):
-        hall.does("send_material", at(2), order=2, text="明天才发", handed_at=at(60))
+        hall.does(actions.publish_item_material, at(2), order=2, text="明天才发", handed_at=at(60))
 
 
 def test_people_leave_and_come_back_stand_aside_and_are_there_once():
@@ -116,18 +118,20 @@ def test_people_leave_and_come_back_stand_aside_and_are_there_once():
     hall.come(*hall.people)
     first = hall.people[0]
     with pytest.raises(actions.AlreadyThere, match="已经签到了") as there:
-        hall.does("sign_in", at(0), person=first, act=uuid4())
+        hall.does(actions.sign_in_attendee, at(0), person=first, act=uuid4())
     assert there.value.seat.uuid == hall.seats[first]  # another recorder goes on with the seat she has
-    hall.does("open_session", at(0))
-    hall.does("sign_out", at(10), seat=hall.seats[first])
-    assert hall.does("sign_in", at(20), person=first).uuid == hall.seats[first]  # her card again: she is back
+    hall.does(actions.open_meeting_sitting, at(0))
+    hall.does(actions.sign_out_attendee, at(10), seat=hall.seats[first])
+    assert (
+        hall.does(actions.sign_in_attendee, at(20), person=first).uuid == hall.seats[first]
+    )  # her card again: she is back
     held = queries.load_meeting_state(hall.row)
     assert [queries.compute_meeting_headcount(held, at(minute)).present for minute in (5, 15, 25)] == [3, 2, 3]
-    hall.does("stand_aside", at(26), seat=hall.seats[first], order=1)
+    hall.does(actions.record_attendee_recusal, at(26), seat=hall.seats[first], order=1)
     assert queries.compute_meeting_headcount(hall.row, at(27), 1).words() == "应到 3，在场 3，其中回避 1"
     act = uuid4()
     for _sent in range(2):
-        guest = hall.does("sign_in", at(30), name="路过的人", capacity="guest", at=at(3), act=act)
+        guest = hall.does(actions.sign_in_attendee, at(30), name="路过的人", capacity="guest", at=at(3), act=act)
     assert (guest.uuid, guest.came_at) == (act, at(3))
     assert Attendance.objects.count() == 4
     nothing_found()
@@ -136,48 +140,48 @@ def test_people_leave_and_come_back_stand_aside_and_are_there_once():
 def test_a_device_that_was_cut_off_brings_its_people_after_the_end():
     hall = council(3)
     hall.come(*hall.people[:2])
-    hall.does("open_session", at(0))
-    hall.does("dispose", at(50), order=1, text="留到下次", postponed=True)
-    hall.does("close", at(60))
-    late = hall.does("sign_in", at(90), person=hall.people[2], at=at(5))
-    hall.does("sign_out", at(90), seat=late.uuid, at=at(30))
+    hall.does(actions.open_meeting_sitting, at(0))
+    hall.does(actions.record_item_result, at(50), order=1, text="留到下次", postponed=True)
+    hall.does(actions.close_meeting, at(60))
+    late = hall.does(actions.sign_in_attendee, at(90), person=hall.people[2], at=at(5))
+    hall.does(actions.sign_out_attendee, at(90), seat=late.uuid, at=at(30))
     assert queries.compute_meeting_headcount(hall.row, at(20)).present == 3
     with pytest.raises(Refusal, match="已经开完了"):
-        hall.does("sign_in", at(95), name="后来的人")
-    hall.does("post_minutes", at(100), text="到会三人。")
+        hall.does(actions.sign_in_attendee, at(95), name="后来的人")
+    hall.does(actions.post_minutes, at(100), text="到会三人。")
     with pytest.raises(Refusal, match="已经开完了"):
-        hall.does("sign_in", at(110), name="又一位", at=at(6))
+        hall.does(actions.sign_in_attendee, at(110), name="又一位", at=at(6))
     nothing_found()
 
 
 def test_one_vote_for_each_door_and_one_person_stands_for_one():
     hall = council(2, "household_assembly", posted=False)
-    hall.does("strike_off", NOW, listed=Listed.objects.earliest("pk").uuid)
-    hall.does("strike_off", NOW, listed=Listed.objects.earliest("pk").uuid)
-    hall.does("call", NOW, starts_at=START, room="二楼", entitled=2)
+    hall.does(actions.remove_from_roll, NOW, listed=Listed.objects.earliest("pk").uuid)
+    hall.does(actions.remove_from_roll, NOW, listed=Listed.objects.earliest("pk").uuid)
+    hall.does(actions.call_meeting, NOW, starts_at=START, room="二楼", entitled=2)
     hall.come(*hall.people)
     assert queries.compute_meeting_headcount(hall.row, at(0)).present == 1  # both live behind one door
     with pytest.raises(Refusal, match="不能请人代"):
-        hall.does("sign_in", at(0), name="没来的人", proxy=hall.seats[hall.people[0]])
+        hall.does(actions.sign_in_attendee, at(0), name="没来的人", proxy=hall.seats[hall.people[0]])
 
 
 def test_those_with_power_are_asked_by_name_and_everybody_reads_what_they_answered():
     hall = council(3)
-    mayor = hall.does("invite", NOW, office=hall.town.head)
-    roads = hall.does("invite", NOW, unit=hall.town.bureau)
+    mayor = hall.does(actions.invite_to_meeting, NOW, office=hall.town.head)
+    roads = hall.does(actions.invite_to_meeting, NOW, unit=hall.town.bureau)
     for wrong in ({"office": hall.town.head}, {}, {"office": hall.town.head, "unit": hall.town.bureau}):
         with pytest.raises(Refusal):
-            hall.does("invite", NOW, **wrong)
-    hall.does("answer_invitation", NOW, invited=mayor.uuid, answer="comes", words="一定到")
-    hall.does("answer_invitation", NOW, invited=mayor.uuid, answer="declines", words="那天在区里开会")
-    hall.does("sign_in", START, unit=hall.town.bureau, name="城管科来的人")
+            hall.does(actions.invite_to_meeting, NOW, **wrong)
+    hall.does(actions.answer_invitation, NOW, invited=mayor.uuid, answer="comes", words="一定到")
+    hall.does(actions.answer_invitation, NOW, invited=mayor.uuid, answer="declines", words="那天在区里开会")
+    hall.does(actions.sign_in_attendee, START, unit=hall.town.bureau, name="城管科来的人")
     head, bureau = queries.list_meeting_invitees(hall.row)
     assert (head.title, head.answer, head.words, head.came_at) == (
         "桂花新村居委会 主任 俞主任", "不来", "那天在区里开会", None,
     )  # fmt: skip
     assert (bureau.row, bureau.title, bureau.answer, bureau.came_at) == (roads, "城管科", "", START)
-    committee = hall.does("invite", START, unit=hall.town.committee)
-    hall.does("sign_in", START, office=hall.town.head)
+    committee = hall.does(actions.invite_to_meeting, START, unit=hall.town.committee)
+    hall.does(actions.sign_in_attendee, START, office=hall.town.head)
     came = {one.row: one.came_at for one in queries.list_meeting_invitees(hall.row)}
     assert came[mayor] == came[committee] == START, "who holds an office there comes for the unit too"
     assert not Sealed.objects.filter(text="一定到").exists()  # the answer that no longer holds is not kept
@@ -187,22 +191,22 @@ def test_those_with_power_are_asked_by_name_and_everybody_reads_what_they_answer
 
 def test_on_another_day_those_who_had_said_yes_are_asked_again():
     hall = council(3)
-    mayor = hall.does("invite", NOW, office=hall.town.head)
-    roads = hall.does("invite", NOW, unit=hall.town.bureau)
-    hall.does("answer_invitation", NOW, invited=mayor.uuid, answer="comes", words="一定到")
-    hall.does("answer_invitation", NOW, invited=roads.uuid, answer="declines")
-    hall.does("call", NOW, starts_at=START, room="三楼")
+    mayor = hall.does(actions.invite_to_meeting, NOW, office=hall.town.head)
+    roads = hall.does(actions.invite_to_meeting, NOW, unit=hall.town.bureau)
+    hall.does(actions.answer_invitation, NOW, invited=mayor.uuid, answer="comes", words="一定到")
+    hall.does(actions.answer_invitation, NOW, invited=roads.uuid, answer="declines")
+    hall.does(actions.call_meeting, NOW, starts_at=START, room="三楼")
     assert [one.answer for one in queries.list_meeting_invitees(hall.row)] == ["来", "不来"], "only the room changed"
-    hall.does("call", NOW, starts_at=START + timedelta(days=1), room="三楼")
+    hall.does(actions.call_meeting, NOW, starts_at=START + timedelta(days=1), room="三楼")
     assert [one.answer for one in queries.list_meeting_invitees(hall.row)] == ["", "不来"]
     nothing_found()
 
 
 def held(hall):
     hall.come(*hall.people)
-    hall.does("open_session", at(0))
-    hall.does("dispose", at(30), order=1, text="装")
-    hall.does("close", at(40))
+    hall.does(actions.open_meeting_sitting, at(0))
+    hall.does(actions.record_item_result, at(30), order=1, text="装")
+    hall.does(actions.close_meeting, at(40))
 
 
 def test_minutes_are_corrected_objected_to_confirmed_and_then_only_added_to():
@@ -210,24 +214,27 @@ def test_minutes_are_corrected_objected_to_confirmed_and_then_only_added_to():
     held(hall)
     seat = hall.seats[hall.people[0]]
     with pytest.raises(Refusal, match="还没有公布纪要"):
-        hall.does("confirm_minutes", at(50), version=1)
-    hall.does("post_minutes", at(50), text="定了装道闸。")
-    hall.does("object_to_minutes", at(60), seat=seat, text="我说的是先试三个月")
+        hall.does(actions.confirm_minutes, at(50), version=1)
+    hall.does(actions.post_minutes, at(50), text="定了装道闸。")
+    hall.does(actions.object_to_minutes, at(60), seat=seat, text="我说的是先试三个月")
     with pytest.raises(Changed):
-        hall.does("post_minutes", at(61), text="别人改的", based_on=0)
-    hall.does("post_minutes", at(62), text="定了装道闸，先试三个月。", based_on=1)
+        hall.does(actions.post_minutes, at(61), text="别人改的", based_on=0)
+    hall.does(actions.post_minutes, at(62), text="定了装道闸，先试三个月。", based_on=1)
     with pytest.raises(Refusal, match="已经改过"):
-        hall.does("confirm_minutes", at(70), version=1)
+        hall.does(actions.confirm_minutes, at(70), version=1)
     with pytest.raises(Refusal, match="还没有确认"):
-        hall.does("annotate", at(70), text="补一句")
-    confirmed = hall.does("confirm_minutes", at(70), version=2, signed=[seat]).minutes
+        hall.does(actions.annotate_minutes, at(70), text="补一句")
+    confirmed = hall.does(actions.confirm_minutes, at(70), version=2, signed=[seat]).minutes
     assert confirmed.sha256 == hashlib.sha256("定了装道闸，先试三个月。".encode()).hexdigest()
     assert len(confirmed.objections) == 1
     with pytest.raises(Refusal, match="已经确认，不能再改；可以加一条说明"):
-        hall.does("post_minutes", at(80), text="偷偷改")
+        hall.does(actions.post_minutes, at(80), text="偷偷改")
     with pytest.raises(Refusal, match="不能再改"):
-        hall.does("object_to_minutes", at(80), seat=seat, text="晚了")
-    assert hall.does("annotate", at(80), text="道闸 12 月 1 日装好。").annotations[0].text == "道闸 12 月 1 日装好。"
+        hall.does(actions.object_to_minutes, at(80), seat=seat, text="晚了")
+    assert (
+        hall.does(actions.annotate_minutes, at(80), text="道闸 12 月 1 日装好。").annotations[0].text
+        == "道闸 12 月 1 日装好。"
+    )
     assert hall.row.state == "confirmed"
     nothing_found()
 
@@ -245,11 +252,11 @@ def test_minutes_are_corrected_objected_to_confirmed_and_then_only_added_to():
 )
 def test_verify_finds_what_was_changed_behind_the_register(tamper):
     hall = council(3)
-    hall.does("invite", NOW, office=hall.town.head)
+    hall.does(actions.invite_to_meeting, NOW, office=hall.town.head)
     held(hall)
     for text in ("甲", "乙"):
-        hall.does("post_minutes", at(50), text=text)
-    hall.does("object_to_minutes", at(60), seat=hall.seats[hall.people[0]], text="不对")
+        hall.does(actions.post_minutes, at(50), text=text)
+    hall.does(actions.object_to_minutes, at(60), seat=hall.seats[hall.people[0]], text="不对")
     nothing_found()
     tamper()
     assert {finding.where for finding in checks.run_integrity_checks()} == {hall.number}
@@ -258,8 +265,8 @@ def test_verify_finds_what_was_changed_behind_the_register(tamper):
 def test_a_person_is_forgotten_and_names_go_after_their_years():
     hall = council(3)
     held(hall)
-    hall.does("post_minutes", at(50), text="甲")
-    hall.does("object_to_minutes", at(60), seat=hall.seats[hall.people[0]], text="我没有这样说")
+    hall.does(actions.post_minutes, at(50), text="甲")
+    hall.does(actions.object_to_minutes, at(60), seat=hall.seats[hall.people[0]], text="我没有这样说")
     part = personal_data.find_personal_data_store("meetings")
     assert {row.text for row in part.lines(hall.people[0])} >= {"我没有这样说"}
     part.erase(hall.people[0], SYSTEM, at(90))
@@ -292,4 +299,4 @@ def test_the_usual_procedures_stand_in_the_table_with_their_sources():
 def test_only_who_may_convene_calls_it():
     hall = council(3)
     with pytest.raises(Refusal, match="由居（村）委会、党支部、街道办事处召集"):
-        hall.does("call", NOW, starts_at=START, room="二楼", convenor=hall.town.property)
+        hall.does(actions.call_meeting, NOW, starts_at=START, room="二楼", convenor=hall.town.property)
