@@ -66,7 +66,7 @@ def test_a_council_loses_its_quorum_is_called_again_and_decides():
 
 
 def test_a_notice_that_hung_late_is_refused_and_one_for_another_day_hangs_anew():
-    hall, eve = council(3, posted=False), START - timedelta(days=1)
+    hall = council(3, posted=False)
     with pytest.raises(Refusal, match="通知少 2 天：要提前 3 天"):
         hall.does(
             actions.record_notice_posted, START - timedelta(days=1), posted_at=START - timedelta(days=1), where="东门"

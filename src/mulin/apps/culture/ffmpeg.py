@@ -70,8 +70,9 @@ def convert_video_segment(source: Path, target: Path, span: int, *, last: bool) 
     run_ffmpeg_tool(
         "ffmpeg", "-y", "-threads", "1", *SAFE_INPUT_ARGS, "-ss", str(span * SEGMENT_SECONDS),
         "-i", source, *length, *STRIP_METADATA_ARGS,
-        "-map", "0:V:0", "-vf", _DOWNSCALE_FILTER, "-c:v", "libx264", "-preset", "veryfast", "-crf", "28", "-maxrate", "700k",
-        "-bufsize", "1400k", "-pix_fmt", "yuv420p", "-profile:v", "main", "-threads", "1", "-f", "mp4", target,
+        "-map", "0:V:0", "-vf", _DOWNSCALE_FILTER, "-c:v", "libx264", "-preset", "veryfast", "-crf", "28",
+        "-maxrate", "700k", "-bufsize", "1400k",
+        "-pix_fmt", "yuv420p", "-profile:v", "main", "-threads", "1", "-f", "mp4", target,
     )  # fmt: skip
 
 

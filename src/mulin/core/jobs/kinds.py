@@ -53,7 +53,7 @@ def register(
 ) -> None:
     """Register a job type, replacing one of the same name.
 
-    `lease` must be longer than one step and the computing before it, unless that is done in `JobRun.keep_lease_alive()`.
+    `lease` must be longer than one step and the computing before it, unless that runs in `JobRun.keep_lease_alive()`.
     `attempts` is how often a job may fail, or be killed without finishing a step, before it is given up.
     """
     _kinds.add(name, JobType(name, run, title, title_for, dict(tells or {}), leads_to, lease, attempts))

@@ -239,8 +239,10 @@ def _judge_other_name(said: PersonInRow, one: RegisteredPerson, facts: _FieldAgr
 def is_institution_phone(names: Collection[str]) -> bool:
     """Return whether the people sharing a telephone are too many, or too unrelated, to be a household.
 
-    >>> is_institution_phone(["王建国", "李桂芳", "王小明", "王小红", "赵秀兰"]), is_institution_phone(list("王李赵孙周"))
-    (False, True)
+    >>> is_institution_phone(["王建国", "李桂芳", "王小明", "王小红", "赵秀兰"])
+    False
+    >>> is_institution_phone(list("王李赵孙周"))
+    True
     """
     return len(names) >= 8 or (len(names) >= 5 and len({name[:1] for name in names}) >= 4)
 
