@@ -12,8 +12,9 @@ import pytest
 from django.utils import translation
 
 from mulin import __version__
+from mulin.core.records import numbering
 from mulin.core.web import menu
-from tests.test_architecture import ROOT, links, prose
+from tests.test_architecture import ROOT, SOURCE, links, prose
 
 DOCS = ROOT / "docs"
 COMPOUND_NAME = re.compile(r"_?[a-z][a-z0-9]*(_[a-z0-9]+)+|([A-Z][a-z0-9]+){2,}")  # snake_case or CamelCase
@@ -52,6 +53,14 @@ def test_every_name_in_the_manual_occurs_in_the_code() -> None:
     words = read_code_words() | FOREIGN_NAMES
     assert len(named) > 500
     assert not sorted((page, name) for page, name in named if name not in words)
+
+
+def test_the_sample_number_has_the_right_check_digit() -> None:
+    sources = [SOURCE / "core/records/numbering.py", SOURCE / "apps/voice/forms/intake.py"]
+    texts = [path.read_text(encoding="utf-8") for path in [*prose(), *sources]]
+    shown = {match[0] for text in texts for match in numbering.PATTERN.finditer(text)}
+    assert "GH-2026-000123-4" in shown
+    assert not [number for number in shown if numbering.compute_check_digit(number[:-2]) != number[-1]]
 
 
 def test_names_are_found_in_backticks_and_python_blocks() -> None:

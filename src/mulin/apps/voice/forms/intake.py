@@ -88,7 +88,7 @@ class ResidentVoiceForm(TokenForm):
 class ReceiptForm(forms.Form):
     """A form for the number and secret printed on a receipt."""
 
-    number = forms.CharField(label=_("编号"), max_length=40, help_text=_("回执最上面那一行，像 GH-2026-000123-7"))
+    number = forms.CharField(label=_("编号"), max_length=40, help_text=_("回执最上面那一行，像 GH-2026-000123-4"))
     secret = forms.CharField(
         label=pgettext_lazy("slip", "密码"),
         max_length=20,

@@ -36,8 +36,8 @@ def clean_limited_text(raw: str, most: int = MAX_TEXT_LENGTH) -> str:
 def format_recording_placeholder(number: str) -> str:
     """Return the text for an audio-only voice; it includes the number, since identical texts count as one issue.
 
-    >>> format_recording_placeholder("GH-2026-000123-7")
-    '（录音 GH-2026-000123-7）'
+    >>> format_recording_placeholder("GH-2026-000123-4")
+    '（录音 GH-2026-000123-4）'
     """
     return f"{RECORDING_PREFIX}{number}）"
 
@@ -45,7 +45,7 @@ def format_recording_placeholder(number: str) -> str:
 def is_recording_placeholder(text: str) -> bool:
     """Return whether a text is only a recording's placeholder, with nothing to compare or quote.
 
-    >>> is_recording_placeholder("（录音 GH-2026-000123-7）"), is_recording_placeholder("（录音 听不清）灯坏了")
+    >>> is_recording_placeholder("（录音 GH-2026-000123-4）"), is_recording_placeholder("（录音 听不清）灯坏了")
     (True, False)
     """
     return re.fullmatch(rf"{RECORDING_PREFIX}[A-Za-z0-9-]+）", text) is not None
@@ -59,7 +59,7 @@ def format_photo_placeholder(number: str) -> str:
 def is_media_placeholder(text: str) -> bool:
     """Return whether a text is only the placeholder for a recording or a photo.
 
-    >>> is_media_placeholder(format_photo_placeholder("GH-2026-000123-7"))
+    >>> is_media_placeholder(format_photo_placeholder("GH-2026-000123-4"))
     True
     >>> is_media_placeholder("（照片 在群里）灯坏了")
     False

@@ -47,8 +47,8 @@ def choose_response_format(request: Request, asked: str = "") -> str:
 def split_format_suffix(name: str) -> tuple[str, str]:
     """Split the last part of a URL into its name and its `xml` or `json` suffix, if it has one.
 
-    >>> split_format_suffix("GH-2026-000123-7.json"), split_format_suffix("shared"), split_format_suffix("shared.yaml")
-    (('GH-2026-000123-7', 'json'), ('shared', ''), ('shared.yaml', ''))
+    >>> split_format_suffix("GH-2026-000123-4.json"), split_format_suffix("shared"), split_format_suffix("shared.yaml")
+    (('GH-2026-000123-4', 'json'), ('shared', ''), ('shared.yaml', ''))
     """
     head, dot, tail = name.rpartition(".")
     return (head, tail) if dot and tail in TYPES else (name, "")
