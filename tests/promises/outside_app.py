@@ -120,10 +120,9 @@ def walk_later_points(thread, now):
 
 
 def walk():
-    from mulin.core.pages import page
-
     from mulin.core import events, gate, jobs, news
     from mulin.core.notifications import ports
+    from mulin.core.pages import page
     from mulin.core.people import dealings, expected, holdings, merging
     from mulin.core.people.models import Person
     from mulin.core.records import checks, figures, finding, owed, retention, telling

@@ -19,10 +19,10 @@ from typing import Any
 
 from django.test import Client
 from django.urls import URLResolver, get_resolver
-from mulin.project.ready import prepare
 
 import mulin.engines
 from mulin.project.cli import parser
+from mulin.project.ready import prepare
 
 RELEASED = Path(__file__).with_name("released")
 PACKAGE = Path(mulin.__file__).parent

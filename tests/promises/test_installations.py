@@ -19,8 +19,8 @@ import icalendar
 import psycopg
 import pytest
 from lxml import etree
-from mulin.core.labels import model_of, stored_label
 
+from mulin.core.labels import model_of, stored_label
 from mulin.project.backup import keys_file, opening, restoring
 from tests.cluster import binaries, empty_database
 from tests.project.homes import Home, new_home
