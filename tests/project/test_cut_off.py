@@ -46,7 +46,8 @@ from mulin.core.people.models import Person
 from mulin.core.records import checks
 import json
 print(json.dumps([sorted(Sealed.objects.values_list("text", flat=True)), Person.objects.count(), Entry.objects.count(),
-    [row.path for row in Attachment.objects.all()], [str(one) for one in checks.findings()]], ensure_ascii=False))
+    [row.path for row in Attachment.objects.all()], [str(one) for one in checks.run_integrity_checks()]],
+    ensure_ascii=False))
 """
 NO_ROOM = """
 import resource, runpy, sys
@@ -55,17 +56,17 @@ runpy.run_module("mulin", run_name="__main__", alter_sys=True)
 """
 BACKUP = "mulin.project.backup"
 RESTORE = [
-    (f"{BACKUP}.restoring", "_fill_sealed", "before"),
-    (f"{BACKUP}.restoring", "_fill_sealed", "after"),
-    (f"{BACKUP}.restoring", "_files", "after"),
-    (f"{BACKUP}.restoring", "_attachments", "before"),
-    (f"{BACKUP}.unfinished", "end", "before"),
+    (f"{BACKUP}.restoring", "_insert_sealed_rows", "before"),
+    (f"{BACKUP}.restoring", "_insert_sealed_rows", "after"),
+    (f"{BACKUP}.restoring", "_restore_files", "after"),
+    (f"{BACKUP}.restoring", "_check_attachment_hashes", "before"),
+    (f"{BACKUP}.restore_marker", "drop_restore_marker", "before"),
 ]
 MOVE = [
-    ("mulin.project.moving.copying", "empty", "after"),
-    ("mulin.project.moving.copying", "differences", "before"),
-    ("mulin.project.moving.schemas", "settle", "before"),
-    ("mulin.project.moving.schemas", "settle", "after"),
+    ("mulin.project.moving.copying", "empty_target_tables", "after"),
+    ("mulin.project.moving.copying", "compare_copied_tables", "before"),
+    ("mulin.project.moving.schemas", "move_schema_contents", "before"),
+    ("mulin.project.moving.schemas", "move_schema_contents", "after"),
 ]
 
 
@@ -87,7 +88,7 @@ def restored_at_last(places: list[tuple[str, str, str]], tmp_path: Path) -> None
         words = ("restore", str(shelf.root), "--to-home", str(home.folder))
         for where in places:
             cut_off(home, where, *words)
-            assert not (home.folder / "mulin.sqlite3").exists() or where[1] == "end", where
+            assert not (home.folder / "mulin.sqlite3").exists() or where[1] == "drop_restore_marker", where
             for command in ("serve", "check", "migrate") if where == places[0] else ("serve",):
                 refused = Home(home.folder, home.url, PRODUCTION).run(command)
                 assert refused.returncode == 2, (where, command)

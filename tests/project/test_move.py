@@ -55,14 +55,17 @@ def listing(url: str) -> set[str]:
 DIGESTS = """
 import json
 from mulin.project.moving import copying
-print(json.dumps({model._meta.db_table: copying.digest(copying.read(model, "default")) for model in copying.carried()}))
+print(json.dumps({
+    model._meta.db_table: copying.hash_table_rows(copying.read_table_rows(model, "default"))
+    for model in copying.list_models_to_copy()
+}))
 """
 
 GOES_ON = f"""
 from mulin.core.records.models import *
 from mulin.core.records import appendonly as a
 from mulin.core.people.models import Person
-print(a.missing(), Sealed.objects.create(text='').pk)
+print(a.list_missing_triggers(), Sealed.objects.create(text='').pk)
 print(Sealed.objects.filter(text={SAID!r}).count(), Person.objects.filter(name__contains='𪚥').count())
 """
 # Migrating from nothing takes over a minute, so a target gets its tables ready-made and `migrate` finds nothing to do.
@@ -70,30 +73,30 @@ FURNISHED = """
 import os, sys
 from pathlib import Path
 from mulin.project.moving import command
-from tests import migrated
+from tests import schema_dump
 def furnish(url, *_):
     if url.startswith("sqlite"):
-        migrated.furnish(Path(command.environment(url)["MULIN_HOME"]))
+        schema_dump.furnish(Path(command.build_database_env(url)["MULIN_HOME"]))
     else:
-        migrated.furnish(Path(os.environ["MULIN_HOME"]), TARGET, url.rpartition("schema=")[2])
+        schema_dump.furnish(Path(os.environ["MULIN_HOME"]), TARGET, url.rpartition("schema=")[2])
 """
 MOVE = """
 from mulin.project import cli
-plain = command._run
+plain = command._run_against_target
 def run(url, words, failed):
     if words == command.MIGRATE:
         furnish(url)
         if SIGNAL:
             os.kill(os.getpid(), SIGNAL)
     plain(url, words, failed)
-command._run = run
+command._run_against_target = run
 sys.exit(cli.main(["move", "--to", TARGET, "--schema", SCHEMA]))
 """
 HINDERED = """
 import sqlite3
 from unittest.mock import patch
 from mulin.project.moving import copying
-plain = copying.copy
+plain = copying.copy_all_tables
 def change(sign):
     with sqlite3.connect(FILE) as other:
         other.execute("UPDATE people_person SET phone = 'a' || char(?) || 'b' WHERE id = 1", [sign])
@@ -102,10 +105,10 @@ def copy(source, target, progress):
     return plain(source, target, progress)
 def attempt(*target):
     try:
-        command.move(*target, progress=lambda *_: None)
+        command.move_database(*target, progress=lambda *_: None)
     except command.NotMoved as no:
         print(no)
-command._run = furnish
+command._run_against_target = furnish
 with patch.object(copying, "copy_all_tables", copy):
     attempt(f"sqlite:///{Path(FILE).parent}/other/mulin.sqlite3", "")
 change(0)

@@ -27,10 +27,10 @@ HERE = ["--no-index", "--no-deps", "--no-build-isolation"]  # everything it need
 
 ONE_COMMUNITY = """
 import functools, sys
-from mulin.project import cli, ready
-ready.prepare()
+from mulin.project import cli, django_setup
+django_setup.prepare()
 from mulin.project.demo import build
-build.Options = functools.partial(build.Options, communities=("HB",))
+build.DemoOptions = functools.partial(build.DemoOptions, communities=("HB",))
 sys.exit(cli.main())
 """
 
@@ -104,7 +104,7 @@ def test_the_wheel_asks_for_no_peer_of_the_benches(wheel: Path) -> None:
 
 
 def test_the_loop_of_siting_runs_without_a_compiler(mulin: Path, tmp_path: Path) -> None:
-    script = "from mulin.engines.siting.kernel import library; assert library() is not None"
+    script = "from mulin.engines.siting.kernel import load_c_kernel; assert load_c_kernel() is not None"
     run("env", "PATH=", f"MULIN_CACHE={tmp_path}", mulin.with_name("python"), "-c", script, cwd=tmp_path)
     assert list(tmp_path.iterdir()) == []
 

@@ -33,7 +33,7 @@ from django.contrib.sessions.models import Session
 from mulin.core.records import checks
 import json
 print(json.dumps({
-    "findings": [str(one) for one in checks.findings()],
+    "findings": [str(one) for one in checks.run_integrity_checks()],
     "texts": sorted(row.text for row in Sealed.objects.all()),
     "keys": SealKey.objects.count(),
     "people": sorted(Person.objects.values_list("name", flat=True)),

@@ -36,13 +36,13 @@ from tests.project.homes import settle
 canary, turns = sys.argv[1], int(sys.argv[2])
 town = settle()
 Person.objects.filter(pk=town.world.wang.pk).update(name=canary, name_key=canary)
-search.name(Person.objects.get(pk=town.world.wang.pk))
+search.index_person(Person.objects.get(pk=town.world.wang.pk))
 print("ready", flush=True)
 sys.stdin.readline()
 numbers = [town.first, town.second]
 for turn in range(turns):
-    slip = intake.record(by=town.world.worker, now=timezone.now(), words=f"{canary}{turn}", channel="counter",
-                         place=town.world.door)
+    slip = intake.record_voice(by=town.world.worker, now=timezone.now(), words=f"{canary}{turn}", channel="counter",
+                               place=town.world.door)
     numbers.append(slip.voice.thread.number)
 worker = signed_in("gh-worker", "worker", town.world.gh)
 paths = ("/desk/people/", "/desk/", "/register/", "/search/?q=" + canary)
@@ -57,9 +57,10 @@ with connection.cursor() as cursor:
     functions = [row[0] for row in cursor.fetchall()]
 print(json.dumps({
     "numbers": numbers, "heads": list(Chain.objects.values_list("seq", "head")), "pages": "".join(pages),
-    "found": [str(one) for one in checks.findings()],
+    "found": [str(one) for one in checks.run_integrity_checks()],
     "texts": list(Sealed.objects.values_list("text", flat=True)), "path": path, "functions": functions,
-    "missing": appendonly.missing(), "seqs": list(Entry.objects.order_by("seq").values_list("seq", flat=True)),
+    "missing": appendonly.list_missing_triggers(),
+    "seqs": list(Entry.objects.order_by("seq").values_list("seq", flat=True)),
 }))
 """
 
@@ -146,11 +147,11 @@ import sys
 from django.db import connection, transaction
 from django.db.utils import OperationalError
 from django.utils import timezone
-from mulin.core.access.actions.looks import _lock
+from mulin.core.access.actions.access_log import _lock_access_log
 from mulin.core.records.models import Chain, Once
 locks = {
     "head": lambda: Chain.objects.select_for_update().get(name="register"),
-    "looks": lambda: _lock(alone=True),
+    "looks": lambda: _lock_access_log(alone=True),
     "token": lambda: Once.objects.create(key="same", at=timezone.now()),
 }
 Chain.objects.get_or_create(name="register", defaults={"head": "0" * 64})

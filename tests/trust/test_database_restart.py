@@ -32,7 +32,7 @@ VERIFY = """
 from mulin.project.django_setup import prepare; prepare()
 from mulin.apps.voice.models import Voice
 from mulin.core.records import checks
-print([f"{one.where} {one.what}" for one in checks.findings()])
+print([f"{one.where} {one.what}" for one in checks.run_integrity_checks()])
 print(*Voice.objects.values_list("thread__number", flat=True))
 """
 

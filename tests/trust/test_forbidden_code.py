@@ -35,6 +35,7 @@ TOKENLESS = {
     "core/web/pages.py": "addresses for programs: there whoever asks is a passer-by, so that no cookie can be borrowed",
 }
 DANGEROUS = {"eval", "exec", "compile", "__import__"}
+VIEWER_CHECKS = (".build_scope_filter", ".can", ".can_somewhere")
 
 
 def modules() -> list[Path]:
@@ -96,7 +97,7 @@ def test_nothing_dangerous_in_any_module() -> None:
         fault for path in modules() for fault in faults(path.read_text(encoding="utf-8"), str(path.relative_to(SOURCE)))
     ]
     assert not found, "\n".join(found)
-    assert len(modules()) > 150
+    assert len(modules()) > 2000
 
 
 @pytest.mark.parametrize(
@@ -134,7 +135,7 @@ def ungated(text: str, where: str) -> Iterator[str]:
             continue
         calls = [node for node in ast.walk(function) if isinstance(node, ast.Call)]
         asks = {named(call.func) for call in calls}
-        guarded = any(name.startswith("gate.") or name.endswith((".scope", ".can", ".can_somewhere")) for name in asks)
+        guarded = any(name.startswith("gate.") or name.endswith(VIEWER_CHECKS) for name in asks)
         handed = {id(call.args[0]) for call in calls if call.args and named(call.func).startswith("gate.")}
         for call in calls:
             parts = named(call.func).split(".")
@@ -145,14 +146,15 @@ def ungated(text: str, where: str) -> Iterator[str]:
 
 def test_no_page_lists_rows_past_the_gate() -> None:
     assert {"Voice", "Matter", "Person", "Attachment"} <= gated()
+    assert all(hasattr(gate.Viewer, name[1:]) for name in VIEWER_CHECKS)
     pages = [path for path in modules() if {"views", "desk"} & {*path.relative_to(SOURCE).parts, path.stem}]
-    assert len(pages) > 15
+    assert len(pages) > 250
     found = [
         fault for path in pages for fault in ungated(path.read_text(encoding="utf-8"), str(path.relative_to(SOURCE)))
     ]
     assert not found, "\n".join(found)
     assert list(ungated("def page(request):\n    return Voice.objects.all()", "x"))
-    assert not list(ungated("def page(request):\n    return gate.visible(Voice.objects.all(), v, 'list')", "x"))
+    assert not list(ungated("def page(v):\n    return gate.filter_visible(Voice.objects.all(), v, 'list')", "x"))
 
 
 def test_every_app_of_ours_is_read() -> None:

@@ -29,14 +29,15 @@ before, executor = counts(), MigrationExecutor(connection)
 first = [node for node in STAY if apps.get_app_config(node[0]).name.startswith("mulin.")]
 undone = {(step.app_label, step.name) for step, back in executor.migration_plan(first) if back}
 first = sorted(set(first) - undone)  # some first ones need later ones of other apps
-appendonly.remove()  # the locks of tables that go
+appendonly.remove_append_only_triggers()  # the locks of tables that go
 steps = executor.migration_plan(first)
 executor.migrate(first)
 early = counts()
 call_command("migrate", verbosity=0)
 after = counts()
 print(json.dumps([len(steps), {name: [number, early[name], after[name]] for name, number in before.items() if
-    name in early and name != "django_migrations"}, [str(one) for one in checks.findings()], appendonly.missing()]))
+    name in early and name != "django_migrations"},
+    [str(one) for one in checks.run_integrity_checks()], appendonly.list_missing_triggers()]))
 """
 
 pytestmark = pytest.mark.django_db

@@ -167,7 +167,8 @@ def test_no_number_stands_in_clear_in_the_database_a_file_the_log_or_a_backup(
 READ = """
 from mulin.core.people import encryption
 from mulin.core.people.models import IdentityNumber, Mark
-numbers = [encryption.decrypt(row) for row in IdentityNumber.objects.filter(person__name__in=["陆阿根", "顾秀珍"])]
+rows = IdentityNumber.objects.filter(person__name__in=["陆阿根", "顾秀珍"])
+numbers = [encryption.decrypt_identity_number(row) for row in rows]
 print(numbers, Mark.objects.count())
 """
 

@@ -21,7 +21,7 @@ from tests.trust.servers import server
 
 pytestmark = [pytest.mark.full, pytest.mark.django_db]
 FILL = """
-from tests.portal.api.rows import matter
+from tests.portal.api.sample_data import matter
 from tests.world import build
 world = build()
 world.street.name = {name!r}

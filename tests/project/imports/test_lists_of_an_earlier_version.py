@@ -23,12 +23,12 @@ from django.core.management import call_command
 from django.db import connection
 from django.db.migrations.executor import MigrationExecutor
 from mulin.core.records import appendonly
-from tests.core.nouns import NOW, build
+from tests.core.street_setup import NOW, build
 town = build()
 doors = {{door: town.at(door) for door in ("3-201", "4-101")}}
 then = [("people", "0003_known_in_person")]
 executor = MigrationExecutor(connection)
-appendonly.remove()
+appendonly.remove_append_only_triggers()
 executor.migrate(then)
 Person = executor.loader.project_state(then).apps.get_model("people", "Person")
 for number, (name, door, year, phone) in enumerate({PEOPLE!r}, start=1):

@@ -27,7 +27,7 @@ def test_a_child_that_keeps_dying_is_started_after_longer_and_longer_pauses() ->
         child.process.wait(30)
         child.poll_or_start(now)
         assert child.process is None
-        child.look(now + child.pause - 0.01)
+        child.poll_or_start(now + child.pause - 0.01)
         assert child.process is None, "not before its pause is over"
         pauses.append(child.pause)
         now += child.pause
@@ -48,7 +48,8 @@ import sys
 from mulin.project.serving import supervisor
 script = "import os, time; os.write(1, str(os.getpid()).encode() + bytes([10])); time.sleep(600)"
 supervisor.GRACE = float(sys.argv[2])
-raise SystemExit(supervisor.keep([[sys.executable, "-c", script], [sys.executable, "-c", sys.argv[1]]]))
+commands = [[sys.executable, "-c", script], [sys.executable, "-c", sys.argv[1]]]
+raise SystemExit(supervisor.supervise_processes(commands))
 """
 DRAINS = """
 import os, signal, sys, time
@@ -84,7 +85,8 @@ def test_a_killed_child_comes_back_and_sigterm_waits_for_both_to_end() -> None:
 
 
 def test_a_child_that_died_just_before_sigterm_is_no_failure_to_end() -> None:
-    slow_keeper = KEEPER.replace("supervisor.GRACE", "supervisor.LOOK = 600\nsupervisor.GRACE")
+    slow_keeper = KEEPER.replace("supervisor.GRACE", "supervisor.POLL_SECONDS = 600\nsupervisor.GRACE")
+    assert {"POLL_SECONDS", "GRACE"} <= vars(supervisor).keys()  # the program would set a misspelt name in silence
     command = [sys.executable, "-c", slow_keeper, DRAINS, "30"]
     keeper = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
     try:
@@ -123,7 +125,7 @@ def test_a_child_ends_with_a_parent_that_was_killed() -> None:
         """
         import os, sys, time
         from mulin.project.serving import supervisor
-        supervisor.follow_parent(int(sys.argv[1]))
+        supervisor.exit_with_parent(int(sys.argv[1]))
         os.write(1, b"%d\\n" % os.getpid())
         time.sleep(600)
         """

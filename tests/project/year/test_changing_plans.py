@@ -54,7 +54,7 @@ def test_everybody_last_heard_the_truth_and_nobody_lost_a_turn_untold() -> None:
     )
     assert set(street.fates) == {"works", "refused", "lost", "unconfirmed"}
     assert set(street.count_lost_turns()) == {"place", "book"}
-    assert [name for name in ("moving.stay", "merging.merge_people") if street.done[name] < 3] == []
+    assert [name for name in ("moves.undo_departure", "merging.merge_people") if street.done[name] < 3] == []
 
     # The reader does find a change that nobody was told of.
     known = list(street.find_faults())

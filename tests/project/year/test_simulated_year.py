@@ -20,14 +20,14 @@ PROCEDURES = [
     one for one in DEFAULT_PROCEDURES if not one.steps and "collective" not in one.convenes
 ]  # this street has none
 RARE = (
-    "absence.stand_in",
-    "applying.agree",
-    "matters.agree_date",
-    "moving.stay",
-    "objecting.answer",
-    "printing.print_issue",
-    "resolutions.revoke",
-    "reviewing.confirm",
+    "absence.propose_stand_in",
+    "applications.approve_card_application",
+    "matters.decide_extension_request",
+    "moves.undo_departure",
+    "objections.answer_help_objection",
+    "issue_publishing.print_issue",
+    "resolutions.revoke_resolution",
+    "article_review.confirm_published_article",
 )
 pytestmark = pytest.mark.django_db
 
