@@ -98,9 +98,9 @@ def as_csv(rows, encoding="utf-8"):
     return out.getvalue().encode(encoding)
 
 
-def read_list(kind, data, place, choose=None, memory=None):
+def read_list(kind, data, place, choose=None, memory=None, *, given=()):
     """The sheet, its draft and its plan; `choose` answers the questions that it gives an answer for."""
-    sheet, answers = rejected_rows.strip_reasons_and_examples(read_spreadsheet(data)), {}
+    sheet, answers = rejected_rows.strip_reasons_and_examples(read_spreadsheet(data)), dict(given)
     columns = (
         (memory or RememberedChoices())
         .with_returned_columns(sheet)
@@ -196,8 +196,29 @@ def test_a_returned_file_reads_exactly_as_its_original(village, kind, data):
         choices=rejected_rows.collect_choices_to_embed(sheet.head, draft),
         quantities=[column for _code, column, _measure in list_quantity_columns(draft)],
     )
-    *_rest, again, plan_again = read_list(kind, file.data, village.place, memory=by_hand)
+    # Whether to create buildings is asked anew on purpose (see the next test); she answers as before.
+    repeated = {key: answer for key, answer in draft.answers.items() if key.startswith("buildings:")}
+    *_rest, again, plan_again = read_list(kind, file.data, village.place, memory=by_hand, given=repeated)
     before, after = values_of(kind, draft, plan), values_of(kind, again, plan_again)
     assert again.open_questions == []
     assert len(after) >= len({line.cells[0].text for line in draft.sheet.lines if line.number in back})
     assert after == {name: before[name] for name in after}
+
+
+def test_a_returned_file_asks_again_before_it_creates_a_building(village):
+    original, create = as_csv([["姓名", "门牌"], ["赵五", "9幢101"]]), {"buildings:HT": "create"}
+    sheet, draft, plan = read_list("people", original, village.place, given=create)
+    file = rejected_rows.build_rejected_rows_file(
+        original,
+        sheet,
+        [RowProblem(2, "", "要改，请核对。")],
+        choices=rejected_rows.collect_choices_to_embed(sheet.head, draft),
+    )
+
+    _sheet, unanswered, refused = read_list("people", file.data, village.place)
+    assert unanswered.asked["buildings:HT"][1:] == ("back", "preselected")
+    assert values_of("people", unanswered, refused)["赵五"][1] == ["door"]
+
+    _sheet, answered, accepted = read_list("people", file.data, village.place, given=create)
+    assert values_of("people", answered, accepted) == values_of("people", draft, plan)
+    assert values_of("people", answered, accepted)["赵五"][1] == []
