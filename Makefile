@@ -39,8 +39,8 @@ check: $(VENV)/dev  ## Format, lint, layers, types
 	$(BIN)/ruff format --check . && $(BIN)/ruff check . && $(BIN)/lint-imports && $(BIN)/mypy src
 soak: $(VENV)/dev  ## Long random runs and hundreds of kills
 	MULIN_SOAK=1 $(BIN)/python -m pytest -m soak
-	MULIN_SOAK=1 $(BIN)/python -m pytest tests/pages/test_pages.py tests/project/test_who_sees_what.py $(BOTH)
-	MULIN_SOAK=1 $(BIN)/python tools/with_postgres.py $(BIN)/python -m pytest tests/core tests/apps tests/project tests/promises tests/trust/test_database_restart.py tests/trust/test_migrations_over_rows.py tests/trust/test_eight_presses.py -m "soak and not once"
+	MULIN_SOAK=1 $(BIN)/python -m pytest tests/pages/test_pages.py tests/project/test_url_access_by_role.py $(BOTH)
+	MULIN_SOAK=1 $(BIN)/python tools/with_postgres.py $(BIN)/python -m pytest tests/core tests/apps tests/project tests/promises tests/trust/test_database_restart.py tests/trust/test_migrations_over_rows.py tests/trust/test_concurrent_submissions.py -m "soak and not once"
 chrome69: $(VENV)/dev  ## Open every page in Chrome 69, the engine of Qt 5.12 (Linux on x86-64, 330 MB)
 	test -d $(VENV)/qt || $(PIP) --target $(VENV)/qt -r requirements/chrome69.lock
 	CHROME69=$(VENV)/qt $(BIN)/python -m pytest tests/pages/test_chrome69.py

@@ -14,11 +14,12 @@ TOGETHER = {
     "tests/pages/": "the pages",
     "tests/project/demo/": "the demo",
     "tests/trust/test_every_": "the walk",
-    "tests/trust/test_eight_presses": "the walk",
+    "tests/trust/test_concurrent_submissions": "the walk",
     "tests/project/test_move.py": "migrating",  # apart, one would wait for the other's migrations
     "tests/project/test_migrating.py": "migrating",
 }
-ALONE = {"tests/project/test_who_sees_what.py", "tests/project/demo/test_days.py"}  # each test builds its own
+# Each of their tests builds its own data.
+ALONE = {"tests/project/test_url_access_by_role.py", "tests/project/demo/test_unusual_build_dates.py"}
 LONGEST = (
     "the pages",
     "the walk",
@@ -26,15 +27,15 @@ LONGEST = (
     "tests/promises/test_installations.py",
     "migrating",
     "tests/project/year/",
-    "tests/project/test_cut_off.py",
+    "tests/project/test_interrupted_restore_and_move.py",
     "tests/project/test_two_schemas.py",
     "tests/trust/test_database_restart.py",
     "tests/project/test_restore.py",
     "tests/project/test_package.py",
-    "tests/project/demo/test_days.py",
-    "tests/apps/voice/test_random_life.py",
+    "tests/project/demo/test_unusual_build_dates.py",
+    "tests/apps/voice/test_random_action_sequences.py",
     "tests/project/serving/test_killed_server.py",
-    "tests/project/test_who_sees_what.py",
+    "tests/project/test_url_access_by_role.py",
 )
 
 

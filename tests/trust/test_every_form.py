@@ -22,7 +22,7 @@ from mulin.core.groups.models import Group
 from mulin.core.people.models import Person
 from mulin.portal.errors import SECRET_NAMES
 from tests.pages.samples_voice import NUMBERS
-from tests.project.test_who_sees_what import ALL, address, admission
+from tests.project.test_url_access_by_role import ALL, address, admission
 from tests.trust.crawler import SOAK, TYPED, WALK, Cookies, Form, Ground, browser, checksums, filled, send, shape
 
 pytestmark = [pytest.mark.django_db, WALK]

@@ -43,7 +43,7 @@ from mulin.core.records import fragment_cache
 from mulin.core.records.writing import load_thread_entries
 from tests.browsers import signed_in
 from tests.pages.samples_voice import NUMBERS
-from tests.project.test_who_sees_what import ALL, address
+from tests.project.test_url_access_by_role import ALL, address
 from tests.trust.crawler import SOAK, WALK, WRITTEN_BY_READING, Ground, checksums, shape
 from tests.trust.private_columns import MARKS, ONLY, OPEN, PHONES, PRIVATE
 
@@ -204,7 +204,7 @@ def everywhere(ground: Ground) -> Iterator[str]:
 
 
 def admitted(path: str, viewers: dict[str, Viewer], *, method: str) -> list[str]:
-    """Those who get as far as the view; that the others learn nothing is `tests/project/test_who_sees_what.py`."""
+    """Those who get as far as the view; that the others learn nothing is `tests/project/test_url_access_by_role.py`."""
     rule = vars(resolve(path.partition("?")[0]).func)["admission"]
     return [who for who, viewer in viewers.items() if method in rule.methods and rule.admits(viewer)]
 

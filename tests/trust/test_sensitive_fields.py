@@ -34,7 +34,7 @@ from mulin.project.backup.snapshot import locate_postgres_tool
 from tests import world as worlds
 from tests.core.street_setup import client
 from tests.project.homes import new_home, settle
-from tests.project.test_who_sees_what import ALL
+from tests.project.test_url_access_by_role import ALL
 from tests.sample_residents import build_roll
 
 DETAIL, ETHNICITY, HANDED = "甲子二级", "珞巴族", "乙丑补贴"

@@ -23,7 +23,7 @@ from mulin.core.refusals import Refusal
 from tests.apps.sharing import station_setup
 from tests.apps.sharing.station_setup import DAY, Town, own, sound
 from tests.pending_notifications import ring_everybody
-from tests.trust.test_eight_presses import at_once
+from tests.trust.test_concurrent_submissions import at_once
 
 
 def ask(town: Town, copy: Copy, person: Person, *, to_door: bool = False) -> Loan:

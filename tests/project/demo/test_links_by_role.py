@@ -13,7 +13,8 @@ from mulin.project.demo import build
 from mulin.project.demo_start import ROLES, DemoRole
 from tests.project.demo.link_crawler import walk
 
-STROLLING = {"slip", "card", "office"}  # a stranger, a resident, and who has most verbs; in test_days.py a worker
+# A stranger, a resident, and who has most verbs; test_unusual_build_dates.py has a worker.
+STROLLING = {"slip", "card", "office"}
 
 
 @pytest.mark.parametrize("role", ROLES, ids=lambda role: role.key)

@@ -1,0 +1,21 @@
+"""The paths by which tests are selected and scheduled exist, so a renamed file cannot drop out unnoticed."""
+
+from __future__ import annotations
+
+import re
+
+from tests import shares, tiers
+from tests.child_processes import ROOT
+
+
+def test_every_path_prefix_of_the_plugins_matches_a_file() -> None:
+    groups = set(shares.TOGETHER.values())
+    prefixes = {*tiers.FULL_PATHS, *shares.TOGETHER, *shares.ALONE, *shares.LONGEST} - groups
+    assert len(prefixes) > 30
+    assert [prefix for prefix in sorted(prefixes) if not any(ROOT.glob(f"{prefix}*"))] == []
+
+
+def test_every_test_file_in_the_makefile_exists() -> None:
+    files = re.findall(r"tests/[\w/]+\.py", (ROOT / "Makefile").read_text(encoding="utf-8"))
+    assert len(files) > 5
+    assert [file for file in files if not (ROOT / file).is_file()] == []
