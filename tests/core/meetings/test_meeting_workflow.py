@@ -122,9 +122,8 @@ def test_people_leave_and_come_back_stand_aside_and_are_there_once():
     assert there.value.seat.uuid == hall.seats[first]  # another recorder goes on with the seat she has
     hall.does(actions.open_meeting_sitting, at(0))
     hall.does(actions.sign_out_attendee, at(10), seat=hall.seats[first])
-    assert (
-        hall.does(actions.sign_in_attendee, at(20), person=first).uuid == hall.seats[first]
-    )  # her card again: she is back
+    back = hall.does(actions.sign_in_attendee, at(20), person=first)
+    assert back.uuid == hall.seats[first]  # her card again: she is back
     held = queries.load_meeting_state(hall.row)
     assert [queries.compute_meeting_headcount(held, at(minute)).present for minute in (5, 15, 25)] == [3, 2, 3]
     hall.does(actions.record_attendee_recusal, at(26), seat=hall.seats[first], order=1)
