@@ -11,9 +11,9 @@ class MinCostFlow:
     Examples
     --------
     >>> net = MinCostFlow(3)
-    >>> arc = net.arc(0, 1, 2, 5)
-    >>> _ = net.arc(1, 2, 1, 0), net.arc(1, 2, 1, 7)
-    >>> net.send(0, 2, 9), net.used(arc)
+    >>> arc = net.add_arc(0, 1, 2, 5)
+    >>> _ = net.add_arc(1, 2, 1, 0), net.add_arc(1, 2, 1, 7)
+    >>> net.send(0, 2, 9), net.get_arc_flow(arc)
     ((2, 17), 2)
 
     """

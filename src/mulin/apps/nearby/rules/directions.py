@@ -15,7 +15,7 @@ def merge_route_legs(legs: Sequence[Leg]) -> list[Leg]:
     """Merge a route's legs, absorbing corners and crossings and joining legs along the same street.
 
     >>> merge_route_legs([Leg("桂花路", "path", 90), Leg("", "path", 12, "直行"), Leg("桂花路", "path", 60, "直行")])
-    [Leg(name='桂花路', kind='path', metres=150, turn='')]
+    [Leg(name='桂花路', kind='path', metres=162, turn='')]
     """
     found: list[Leg] = []
     for leg in legs:

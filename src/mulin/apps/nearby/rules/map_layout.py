@@ -45,7 +45,7 @@ class Frame(NamedTuple):
     def around_door(door: Metres, others: Iterable[Metres]) -> Frame:
         """Return a frame around a door that includes the nearby points, but never a whole town.
 
-        >>> Frame.at_door((0, 0), [(300, 40), (5000, 0)])
+        >>> Frame.around_door((0, 0), [(300, 40), (5000, 0)])
         Frame(x=0, y=0, half=345.0)
         """
         far = [max(abs(x - door[0]), abs(y - door[1])) for x, y in others]

@@ -16,7 +16,7 @@ class Grid:
 
     Examples
     --------
-    >>> A3.span(1), A3.span(5), round(A3.x(0), 1)
+    >>> A3.get_span_width(1), A3.get_span_width(5), round(A3.get_column_left(0), 1)
     (140, 760, 40.9)
 
     """

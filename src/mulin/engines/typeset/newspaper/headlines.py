@@ -63,7 +63,7 @@ class HeadlineBreakCosts:
     --------
     >>> seams = HeadlineBreakCosts(["停车难，停车位少", "大家谈停车", "车位不够"])
     >>> title = "小区停车有了新办法"
-    >>> [seams.cost(title, gap) for gap in (3, 2, 6)]
+    >>> [seams.compute_break_cost(title, gap) for gap in (3, 2, 6)]
     [400, 60, 20]
 
     """
