@@ -2,6 +2,9 @@
 
 Each package registers a policy for its models in `AppConfig.ready`. A model without a policy cannot be asked about:
 that is an error, never "everything".
+
+Throughout this module `verb` is the name of a permission, such as "voice.read", and `path` is a place's path in the
+tree of places. A permission granted for a path also holds for every place below it.
 """
 
 from __future__ import annotations
@@ -30,8 +33,8 @@ class Grant:
 class Viewer:
     """The identity and permissions of the current user, as plain values.
 
-    `groups` are the units on whose staff the viewer is; `slips` are the register numbers whose receipt
-    secret was presented in this session.
+    `person` is the uuid of the viewer's resident record, if any. `groups` are the uuids of the organisations that
+    the viewer works for. `slips` are the numbers of the receipts whose secret was entered in this session.
     """
 
     ref: str = ""  # "login:<uuid>", "unit:<uuid>", "system"; empty if anonymous, even with a receipt
@@ -40,7 +43,7 @@ class Viewer:
     groups: frozenset[str] = frozenset()
     grants: tuple[Grant, ...] = ()
     slips: frozenset[str] = field(default_factory=frozenset)
-    home: str = field(default="", compare=False)  # the path of a resident's community, so that no page asks for it
+    home: str = field(default="", compare=False)  # the path of a resident's community; saves pages a query
 
     @cached_property
     def verbs(self) -> frozenset[str]:
@@ -58,7 +61,7 @@ class Viewer:
     def build_scope_filter(self, verb: str, column: str = "place_path", lookup: str = "startswith") -> Q:
         """Return a Q for the rows whose place path lies where the viewer holds the permission.
 
-        Pass `lookup="below"` where the index of the path is the best way to the rows.
+        Pass `lookup="below"` if the query should use the index on the path column.
         """
         condition = Q()
         for grant in self.grants:

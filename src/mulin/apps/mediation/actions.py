@@ -61,9 +61,9 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         return self.case.thread
 
     def apply_entry(
-        self, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None
+        self, event_type: str, payload: dict[str, Any], *, on_behalf_of: str | None = None
     ) -> rules.MediationState:
-        return self.state if self.is_replay else super().apply_entry(verb, payload, on_behalf_of=on_behalf_of)
+        return self.state if self.is_replay else super().apply_entry(event_type, payload, on_behalf_of=on_behalf_of)
 
     def check_entry(self, entry: EntryData) -> rules.MediationState:
         return rules.apply_mediation_entry(self.state, entry)

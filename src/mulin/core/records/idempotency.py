@@ -8,7 +8,7 @@ from django.db import connection
 
 from mulin.core.records.models import Once
 
-# in one statement each, which both databases understand and Django cannot say, or takes long to write
+# Raw SQL that both databases accept: the ORM cannot tell whether an insert was ignored, and is slower to compile.
 _CLAIM_SQL = "INSERT INTO records_once (key, at, result) VALUES (%s, %s, '') ON CONFLICT (key) DO NOTHING"
 _STORE_RESULT_SQL = "UPDATE records_once SET result = %s WHERE key = %s"
 

@@ -23,8 +23,8 @@ def lock_row(model: type[AnyModel], *joins: str, **lookup: Any) -> AnyModel | No
     rows = model._base_manager  # noqa: SLF001 - public by name
     if not connection.features.has_select_for_update:  # SQLite: the transaction holds the whole database
         return next(iter(rows.select_related(*joins).filter(**lookup)), None)
-    found = list(rows.select_for_update(of=("self",)).filter(**lookup).values_list("pk", flat=True))
-    return rows.select_related(*joins).get(pk=found[0]) if found else None
+    locked_pks = list(rows.select_for_update(of=("self",)).filter(**lookup).values_list("pk", flat=True))
+    return rows.select_related(*joins).get(pk=locked_pks[0]) if locked_pks else None
 
 
 def lock_row_or_404(model: type[AnyModel], *joins: str, **lookup: Any) -> AnyModel:
@@ -42,22 +42,22 @@ def bulk_save_locked_rows(rows: Sequence[Model], fields: list[str]) -> None:
         manager.bulk_create(rows, update_conflicts=True, unique_fields=["pk"], update_fields=fields)
 
 
-def iter_exception_chain(fault: BaseException | None) -> Iterator[BaseException]:
+def iter_exception_chain(error: BaseException | None) -> Iterator[BaseException]:
     """Yield an exception and each exception that caused it."""
-    while fault is not None:
-        yield fault
-        fault = fault.__cause__ or fault.__context__
+    while error is not None:
+        yield error
+        error = error.__cause__ or error.__context__
 
 
-def is_transient_error(fault: BaseException) -> bool:
+def is_transient_error(error: BaseException) -> bool:
     """Return whether a retry may help: the database was locked, unreachable, a standby, or disconnected.
 
     This does not mean that nothing was saved: the answer to a COMMIT can be lost. SQLite's plain
     `SQLITE_ERROR` (no such table, say) is a bug and is not transient.
     """
-    found = list(iter_exception_chain(fault))
-    if any(isinstance(one, StorageUnavailable) for one in found):  # the store of files is waited for likewise
+    causes = list(iter_exception_chain(error))
+    if any(isinstance(cause, StorageUnavailable) for cause in causes):  # the store of files is waited for likewise
         return True
-    if any(getattr(one, "sqlite_errorname", "") == "SQLITE_ERROR" for one in found):
+    if any(getattr(cause, "sqlite_errorname", "") == "SQLITE_ERROR" for cause in causes):
         return False
-    return any(isinstance(one, OperationalError | InterfaceError) or is_read_only_error(one) for one in found)
+    return any(isinstance(cause, OperationalError | InterfaceError) or is_read_only_error(cause) for cause in causes)

@@ -56,12 +56,12 @@ class FoldedTransaction(ActionTransaction, ABC, Generic[State]):
     def project_entry(self, entry: EntryData, before: State, /) -> None:
         """Update the rows derived from the state after each entry; `state` is already the new one."""
 
-    def apply_entry(self, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> State:
+    def apply_entry(self, event_type: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> State:
         """Check an entry against the rules, add it to the register and return the new state."""
-        entry, before = self.writer.build_entry(verb, payload, on_behalf_of=on_behalf_of), self.state
+        entry, before = self.writer.build_entry(event_type, payload, on_behalf_of=on_behalf_of), self.state
         # Checked before it is added: an action that catches the refusal goes on without the entry.
         after = self.check_entry(entry)
-        self.writer.add_entry(self.thread, verb, payload, on_behalf_of=on_behalf_of)
+        self.writer.add_entry(self.thread, event_type, payload, on_behalf_of=on_behalf_of)
         self.state = after
         self.project_entry(entry, before)
         return after
@@ -90,14 +90,14 @@ def action_transaction(
     with write_to_register(by=by, now=now, savepoint=savepoint) as writer:
         # The lock comes first, because a permission can depend on the row's state, which must not change
         # after the check.
-        held = lock(writer)
+        locked = lock(writer)
         # The permission comes before the token: a replay answers with the first result, and somebody who
         # has only got hold of the token must not read it.
         if authorize is not None:
-            authorize(held)
+            authorize(locked)
         # On PostgreSQL a claimed token is a lock too. Every action takes the row, then the token, then the
         # chain's head; two that took them in different orders could deadlock.
-        held.earlier_result, held.result = idempotency.claim_form_token(key, now=now), default_result
-        yield held
-        if not held.is_replay and held.result is not None:
-            idempotency.store_form_token_result(key, held.result)
+        locked.earlier_result, locked.result = idempotency.claim_form_token(key, now=now), default_result
+        yield locked
+        if not locked.is_replay and locked.result is not None:
+            idempotency.store_form_token_result(key, locked.result)

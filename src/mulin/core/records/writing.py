@@ -23,7 +23,7 @@ from mulin.core.records.numbering import allocate_register_number, allocate_regi
 REGISTER = "register"
 DAY_CORRECTED = "day_corrected"
 
-# Every action asks these, so they are put together once; each use filters a copy.
+# Every action runs these queries, so they are built once; each use filters a copy.
 _ENTRY_ROWS = Entry.objects.order_by("seq").values_list("verb", "actor", "on_behalf_of", "at", "payload")
 _HEAD = Chain.objects.filter(name=REGISTER)
 _LOCKED_HEAD = _HEAD.select_for_update().values_list("seq", "head")
@@ -31,7 +31,7 @@ _LOCKED_HEAD = _HEAD.select_for_update().values_list("seq", "head")
 
 @dataclass(frozen=True)
 class EntryData:
-    """A register entry as plain values, as the pure rules read it."""
+    """A register entry as plain values, as the pure rules read it; `verb` is its event type, such as "accepted"."""
 
     verb: str
     actor: str
@@ -46,12 +46,13 @@ def apply_date_corrections(lines: list[EntryData]) -> list[EntryData]:
     A correction identifies its entry by the type and by how many entries of that type the thread had
     before it. See `records.day_corrections`.
     """
-    if all(line.verb != DAY_CORRECTED for line in lines):
+    if all(entry.verb != DAY_CORRECTED for entry in lines):
         return lines
-    kept = [line for line in lines if line.verb != DAY_CORRECTED]
-    for fact in (line.payload for line in lines if line.verb == DAY_CORRECTED and "set" in line.payload):
-        for at in [at for at, line in enumerate(kept) if line.verb == fact["verb"]][fact["nth"] : fact["nth"] + 1]:
-            kept[at] = replace(kept[at], payload=kept[at].payload | fact["set"])
+    kept = [entry for entry in lines if entry.verb != DAY_CORRECTED]
+    for correction in (entry.payload for entry in lines if entry.verb == DAY_CORRECTED and "set" in entry.payload):
+        positions = [index for index, entry in enumerate(kept) if entry.verb == correction["verb"]]
+        for index in positions[correction["nth"] : correction["nth"] + 1]:  # a slice, because there may be none
+            kept[index] = replace(kept[index], payload=kept[index].payload | correction["set"])
     return kept
 
 
@@ -89,7 +90,7 @@ class RegisterWriter:
         self.pending: list[tuple[Thread, EntryData]] = []
 
     def open_thread(self, *, kind: str, place_code: str, place_path: str, state: str, year: int, **face: Any) -> Thread:
-        """Create a thread under the place's next register number."""
+        """Create a thread under the place's next register number; further keywords are fields of `Thread`."""
         thread = Thread(
             number=allocate_register_number(place_code, year),
             kind=kind,
@@ -114,17 +115,18 @@ class RegisterWriter:
 
     def build_entry(self, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> EntryData:
         """Return an entry as the register would hold it, without queuing it."""
-        who = self.on_behalf_of if on_behalf_of is None else on_behalf_of
-        return EntryData(verb, self.by.ref or "passer-by", who, self.now, payload)
+        represented = self.on_behalf_of if on_behalf_of is None else on_behalf_of
+        return EntryData(verb, self.by.ref or "passer-by", represented, self.now, payload)
 
     def add_entry(
         self, thread: Thread, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None
     ) -> EntryData:
         """Queue a register entry on a thread, to be appended when the transaction ends."""
-        line = self.build_entry(verb, payload, on_behalf_of=on_behalf_of)
-        canon.to_canonical_json([line.verb, line.actor, line.on_behalf_of, payload])  # refused here, where it is said
-        self.pending.append((thread, line))
-        return line
+        entry = self.build_entry(verb, payload, on_behalf_of=on_behalf_of)
+        # Encoded only to validate it, so that a bad payload fails in the action that made it and not in `append`.
+        canon.to_canonical_json([entry.verb, entry.actor, entry.on_behalf_of, payload])
+        self.pending.append((thread, entry))
+        return entry
 
     def update_thread(self, thread: Thread, **changes: Any) -> None:
         """Update a thread's summary fields, such as its title, state or due date."""
@@ -136,7 +138,7 @@ class RegisterWriter:
     def list_thread_entries(self, thread: Thread) -> list[EntryData]:
         """Return all entries of a thread, including those queued in this transaction."""
         return apply_date_corrections(
-            load_thread_entries(thread) + [line for other, line in self.pending if other.pk == thread.pk]
+            load_thread_entries(thread) + [entry for other, entry in self.pending if other.pk == thread.pk]
         )
 
     def append(self) -> None:
@@ -145,27 +147,27 @@ class RegisterWriter:
             return
         seq, head = _lock_chain_head()
         rows = []
-        for thread, line in self.pending:
+        for thread, entry in self.pending:
             seq += 1
-            payload = canon.to_canonical_json(line.payload)
-            text = build_entry_hash_input(
+            payload = canon.to_canonical_json(entry.payload)
+            hash_input = build_entry_hash_input(
                 seq=seq,
                 number=thread.number,
-                verb=line.verb,
-                actor=line.actor,
-                on_behalf_of=line.on_behalf_of,
-                at=line.at,
+                verb=entry.verb,
+                actor=entry.actor,
+                on_behalf_of=entry.on_behalf_of,
+                at=entry.at,
                 payload=payload,
             )
-            previous, head = head, canon.compute_chain_hash(head, text)
+            previous, head = head, canon.compute_chain_hash(head, hash_input)
             rows.append(
                 Entry(
                     seq=seq,
                     thread=thread,
-                    verb=line.verb,
-                    actor=line.actor,
-                    on_behalf_of=line.on_behalf_of,
-                    at=line.at,
+                    verb=entry.verb,
+                    actor=entry.actor,
+                    on_behalf_of=entry.on_behalf_of,
+                    at=entry.at,
                     payload=payload,
                     previous=previous,
                     hash=head,
@@ -178,9 +180,9 @@ class RegisterWriter:
 
 def _lock_chain_head() -> tuple[int, str]:
     """Return the number and hash of the register's last entry, locked until the transaction ends."""
-    for found in _LOCKED_HEAD.all():
-        return found
-    chain, _made = Chain.objects.select_for_update().get_or_create(name=REGISTER, defaults={"head": canon.GENESIS})
+    for seq_and_hash in _LOCKED_HEAD.all():
+        return seq_and_hash
+    chain, _created = Chain.objects.select_for_update().get_or_create(name=REGISTER, defaults={"head": canon.GENESIS})
     return chain.seq, chain.head
 
 
@@ -200,12 +202,12 @@ def write_to_register(
     outer = _outer_writer.get()
     inner = RegisterWriter(by=by, now=now, on_behalf_of=on_behalf_of)
     if outer is not None:
-        inner.pending, said = outer.pending, len(outer.pending)
+        inner.pending, count_before = outer.pending, len(outer.pending)
         try:
             with transaction.atomic(savepoint=savepoint):
                 yield inner
         except BaseException:
-            del outer.pending[said:]  # what the inner action said is undone with it
+            del outer.pending[count_before:]  # the inner action's entries are rolled back with it
             raise
         return
     token = _outer_writer.set(inner)
@@ -228,14 +230,20 @@ def group_entries_by_thread(entries: QuerySet[Entry]) -> Iterator[tuple[int, lis
     rows = entries.order_by("thread_id", "seq").values_list(
         "thread_id", "verb", "actor", "on_behalf_of", "at", "payload"
     )
-    for thread, said in groupby(rows.iterator(chunk_size=2000), key=itemgetter(0)):
-        lines = [EntryData(verb, actor, who, at, json.loads(text)) for _thread, verb, actor, who, at, text in said]
-        yield thread, apply_date_corrections(lines)
+    for thread_id, thread_rows in groupby(rows.iterator(chunk_size=2000), key=itemgetter(0)):
+        thread_entries = [
+            EntryData(event_type, actor, on_behalf_of, at, json.loads(payload))
+            for _thread_id, event_type, actor, on_behalf_of, at, payload in thread_rows
+        ]
+        yield thread_id, apply_date_corrections(thread_entries)
 
 
 def load_thread_entries(thread: Thread) -> list[EntryData]:
     """Return all register entries of a thread, oldest first, with corrected dates in place."""
-    said = _ENTRY_ROWS.filter(thread_id=thread.pk)
+    rows = _ENTRY_ROWS.filter(thread_id=thread.pk)
     return apply_date_corrections(
-        [EntryData(verb, actor, who, at, json.loads(text)) for verb, actor, who, at, text in said]
+        [
+            EntryData(event_type, actor, on_behalf_of, at, json.loads(payload))
+            for event_type, actor, on_behalf_of, at, payload in rows
+        ]
     )

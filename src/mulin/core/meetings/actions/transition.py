@@ -82,23 +82,23 @@ _current_batch: ContextVar[_MeetingBatch | None] = ContextVar("mulin_kept_meetin
 
 
 def _list_pending_entries(writer: RegisterWriter, meeting: Meeting) -> list[EntryData]:
-    return [line for thread, line in writer.pending if thread.pk == meeting.thread_id]
+    return [entry for thread, entry in writer.pending if thread.pk == meeting.thread_id]
 
 
 def _find_batch_for_meeting(number: str) -> _MeetingBatch | None:
-    kept = _current_batch.get()
-    return kept if kept is not None and kept.number == number else None
+    batch = _current_batch.get()
+    return batch if batch is not None and batch.number == number else None
 
 
 def _lock_meeting(writer: RegisterWriter, number: str) -> MeetingTransaction:
-    kept = _find_batch_for_meeting(number)
-    if kept is not None and (held := kept.reuse_last_transaction(writer)) is not None:
-        return held
+    batch = _find_batch_for_meeting(number)
+    if batch is not None and (locked := batch.reuse_last_transaction(writer)) is not None:
+        return locked
     meeting = lock_row_or_404(Meeting, "thread", "convenor", "place", thread__number=number)
-    lines = writer.list_thread_entries(meeting.thread)
-    state = rules.fold_meeting_entries(lines)
+    entries = writer.list_thread_entries(meeting.thread)
+    state = rules.fold_meeting_entries(entries)
     assert state is not None  # noqa: S101  the row exists only behind its first entry
-    return MeetingTransaction(writer, state, meeting, lines=lines)
+    return MeetingTransaction(writer, state, meeting, lines=entries)
 
 
 def format_action_token(act: uuid.UUID) -> str:
@@ -129,13 +129,13 @@ def meeting_transaction(
     Without `check_permission` the caller checks who may act.
     """
 
-    def require_meeting_permission(held: MeetingTransaction) -> None:
-        require_permission_at(by, "meeting.call", held.meeting.place_path)
-        if any(item.about for item in held.state.items.values()):
+    def require_meeting_permission(locked: MeetingTransaction) -> None:
+        require_permission_at(by, "meeting.call", locked.meeting.place_path)
+        if any(item.about for item in locked.state.items.values()):
             for guard in _guards.values():
-                guard(held.meeting, by)
+                guard(locked.meeting, by)
 
-    kept = _find_batch_for_meeting(number)
+    batch = _find_batch_for_meeting(number)
     with action_transaction(
         lambda writer: _lock_meeting(writer, number),
         require_meeting_permission if check_permission else None,
@@ -143,15 +143,15 @@ def meeting_transaction(
         now=now,
         key=format_action_token(act) if act else key,
         default_result=number,
-        savepoint=kept is None,
-    ) as held:
-        before = held.state
-        yield held
-        if not (held.is_replay or held.is_unchanged):
-            save_meeting_state(held.writer, held.meeting, held.state)
-            notify_meeting_changes(held.meeting, before, held.state, now)
-    if kept is not None:
-        kept.last = held
+        savepoint=batch is None,
+    ) as locked:
+        before = locked.state
+        yield locked
+        if not (locked.is_replay or locked.is_unchanged):
+            save_meeting_state(locked.writer, locked.meeting, locked.state)
+            notify_meeting_changes(locked.meeting, before, locked.state, now)
+    if batch is not None:
+        batch.last = locked
 
 
 @contextmanager
@@ -163,14 +163,16 @@ def batch_meeting_actions(number: str, *, by: Viewer, now: datetime) -> Iterator
     outer = _find_batch_for_meeting(number)
     with action_transaction(
         lambda writer: _lock_meeting(writer, number),
-        lambda held: require_permission_at(by, "meeting.call", held.meeting.place_path),
+        lambda locked: require_permission_at(by, "meeting.call", locked.meeting.place_path),
         by=by,
         now=now,
         savepoint=outer is None,
-    ) as held:
-        kept = outer or _MeetingBatch(number, len(held.lines) - len(_list_pending_entries(held.writer, held.meeting)))
-        kept.last, token = held, _current_batch.set(kept)
+    ) as locked:
+        batch = outer or _MeetingBatch(
+            number, len(locked.lines) - len(_list_pending_entries(locked.writer, locked.meeting))
+        )
+        batch.last, token = locked, _current_batch.set(batch)
         try:
-            yield held
+            yield locked
         finally:
             _current_batch.reset(token)

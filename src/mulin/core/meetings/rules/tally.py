@@ -96,66 +96,73 @@ def require_plausible_tally(procedure: Procedure, tally: MotionTally) -> None:
         if min(count.yes, count.no, count.abstain, count.invalid, count.issued or 0) < 0:
             raise Refusal(_("票数不能小于 0。"))
         if count.issued is not None and count.returned > count.issued:
-            facts = {"returned": count.returned, "issued": count.issued}
-            raise Refusal(_("收回 %(returned)s 张，只发出 %(issued)s 张，请重新清点。") % facts)
+            params = {"returned": count.returned, "issued": count.issued}
+            raise Refusal(_("收回 %(returned)s 张，只发出 %(issued)s 张，请重新清点。") % params)
     if tally.returned > tally.present:
-        facts = {"votes": tally.returned, "present": tally.present}
-        raise Refusal(_("一共 %(votes)s 票，多于在场有表决权的 %(present)s 人，请重新清点。") % facts)
+        params = {"votes": tally.returned, "present": tally.present}
+        raise Refusal(_("一共 %(votes)s 票，多于在场有表决权的 %(present)s 人，请重新清点。") % params)
     if sum(count.issued or 0 for count in tally.counts) > tally.present:
-        facts = {"votes": sum(count.issued or 0 for count in tally.counts), "present": tally.present}
-        raise Refusal(_("发出 %(votes)s 张，多于在场有表决权的 %(present)s 人，请重新清点。") % facts)
+        params = {"votes": sum(count.issued or 0 for count in tally.counts), "present": tally.present}
+        raise Refusal(_("发出 %(votes)s 张，多于在场有表决权的 %(present)s 人，请重新清点。") % params)
 
 
 def _evaluate_owners_vote(quorum: Share, majority: Share, tally: MotionTally) -> tuple[bool, str]:
     """Check an owners' vote for turnout by head and area and for a majority by area (Civil Code, article 278)."""
-    area, yes = sum(one.area for one in tally.counts), sum(one.area_yes for one in tally.counts)
+    area, area_yes = sum(count.area for count in tally.counts), sum(count.area_yes for count in tally.counts)
     areas = {
         "all": tally.area,
         "area": area,
-        "yes": yes,
+        "yes": area_yes,
         "quorum": quorum.least(tally.area),
         "needed": majority.least(area),
     }
-    facts = {name: Decimal(value) / 100 for name, value in areas.items()} | {"people": quorum.least(tally.entitled)}
-    require(0 < area <= tally.area, _("请写参与表决的面积，不能多于全体业主的 %(all)s 平方米。") % facts)
-    fits = 0 <= yes <= area and bool(yes) == bool(tally.yes) and (yes == area) == (tally.yes == tally.returned)
-    require(fits, _("赞成的面积和票数对不上，请重新加一遍。"))
-    took_part = quorum.reached(tally.returned, tally.entitled) and quorum.reached(area, tally.area)
-    words = _("；参与的面积 %(area)s 平方米，赞成 %(yes)s，至少要 %(needed)s")
-    if not took_part:
-        words += _("；参与的不够，至少要 %(people)s 人、%(quorum)s 平方米")
-    return took_part and majority.reached(yes, area), words % facts
+    params = {name: Decimal(value) / 100 for name, value in areas.items()} | {"people": quorum.least(tally.entitled)}
+    require(0 < area <= tally.area, _("请写参与表决的面积，不能多于全体业主的 %(all)s 平方米。") % params)
+    is_consistent = (
+        0 <= area_yes <= area
+        and bool(area_yes) == bool(tally.yes)
+        and (area_yes == area) == (tally.yes == tally.returned)
+    )
+    require(is_consistent, _("赞成的面积和票数对不上，请重新加一遍。"))
+    has_quorum = quorum.reached(tally.returned, tally.entitled) and quorum.reached(area, tally.area)
+    summary = _("；参与的面积 %(area)s 平方米，赞成 %(yes)s，至少要 %(needed)s")
+    if not has_quorum:
+        summary += _("；参与的不够，至少要 %(people)s 人、%(quorum)s 平方米")
+    return has_quorum and majority.reached(area_yes, area), summary % params
 
 
 def compute_motion_verdict(procedure: Procedure, tally: MotionTally) -> MotionVerdict:
     """Decide whether a motion passed under a procedure, with the figures that show it."""
     require_plausible_tally(procedure, tally)
-    share = procedure.majority
-    assert share is not None  # noqa: S101  check has refused
-    of = {"present": tally.present, "entitled": tally.entitled, "cast": tally.valid, "returned": tally.returned}[
-        procedure.base
-    ]
-    needed, ok = share.least(of), share.reached(tally.yes, of)
-    facts = {"of": of, "yes": tally.yes, "no": tally.no, "abstain": tally.abstain, "needed": needed}
-    base = {
+    majority = procedure.majority
+    assert majority is not None  # noqa: S101  check has refused
+    base_count = {
+        "present": tally.present,
+        "entitled": tally.entitled,
+        "cast": tally.valid,
+        "returned": tally.returned,
+    }[procedure.base]
+    needed, passed = majority.least(base_count), majority.reached(tally.yes, base_count)
+    params = {"of": base_count, "yes": tally.yes, "no": tally.no, "abstain": tally.abstain, "needed": needed}
+    base_text = {
         "present": _("在场有表决权的 %(of)s 人"),
         "entitled": _("应到的 %(of)s 人"),
         "returned": _("参与表决的 %(of)s 人"),
         "cast": _("有效票 %(of)s 张"),
-    }[procedure.base] % facts
-    votes = _("赞成 %(yes)s，反对 %(no)s，弃权 %(abstain)s；至少要 %(needed)s 票赞成") % facts
+    }[procedure.base] % params
+    votes_text = _("赞成 %(yes)s，反对 %(no)s，弃权 %(abstain)s；至少要 %(needed)s 票赞成") % params
     if procedure.by_area and procedure.quorum:
-        enough, words = _evaluate_owners_vote(procedure.quorum, share, tally)
-        ok, votes = ok and enough, votes + words
-    result = _("通过") if ok else _("没有通过")
+        passed_by_area, area_text = _evaluate_owners_vote(procedure.quorum, majority, tally)
+        passed, votes_text = passed and passed_by_area, votes_text + area_text
+    result = _("通过") if passed else _("没有通过")
     return MotionVerdict(
-        ok,
+        passed,
         needed,
-        of,
+        base_count,
         _("%(base)s：%(votes)s，%(result)s。")
         % {
-            "base": base,
-            "votes": votes,
+            "base": base_text,
+            "votes": votes_text,
             "result": result,
         },
     )
