@@ -16,29 +16,29 @@ from mulin.core.meetings.models import Attendance, Meeting
 from mulin.core.records.models import Sealed
 
 
-def _build_speech_columns(one: state.Speech) -> dict[str, Any]:
+def _build_speech_columns(speech: state.Speech) -> dict[str, Any]:
     return {
-        "order": one.item,
-        "seat": one.seat,
-        "side": one.side,
-        "state": one.state,
-        "asked_at": one.asked_at,
-        "spoke_at": one.spoke_at,
-        "seconds": one.seconds,
-        "gist": one.gist,
+        "order": speech.item,
+        "seat": speech.seat,
+        "side": speech.side,
+        "state": speech.state,
+        "asked_at": speech.asked_at,
+        "spoke_at": speech.spoke_at,
+        "seconds": speech.seconds,
+        "gist": speech.gist,
     }
 
 
-def _build_motion_columns(one: state.Motion) -> dict[str, Any]:
-    vote = one.vote
+def _build_motion_columns(motion: state.Motion) -> dict[str, Any]:
+    vote = motion.vote
     return {
-        "order": one.item,
-        "text": one.text,
-        "mover": one.mover,
-        "seconder": one.seconder,
-        "amends": one.amends,
-        "state": one.state,
-        "moved_at": one.moved_at,
+        "order": motion.item,
+        "text": motion.text,
+        "mover": motion.mover,
+        "seconder": motion.seconder,
+        "amends": motion.amends,
+        "state": motion.state,
+        "moved_at": motion.moved_at,
         "counted_at": vote.at if vote else None,
         "entitled": vote.entitled if vote else 0,
         "present": vote.present if vote else 0,
@@ -49,38 +49,39 @@ def _build_motion_columns(one: state.Motion) -> dict[str, Any]:
     }
 
 
-def _build_opinion_columns(one: state.Opinion) -> dict[str, Any]:
+def _build_opinion_columns(opinion: state.Opinion) -> dict[str, Any]:
     return {
-        "order": one.item,
-        "seat": one.seat,
-        "side": one.side,
-        "text": one.text,
-        "at": one.at,
-        "answer": one.answer,
-        "reason": one.reason,
-        "answered_at": one.answered_at,
+        "order": opinion.item,
+        "seat": opinion.seat,
+        "side": opinion.side,
+        "text": opinion.text,
+        "at": opinion.at,
+        "answer": opinion.answer,
+        "reason": opinion.reason,
+        "answered_at": opinion.answered_at,
     }
 
 
-def _build_remark_columns(one: state.Remark) -> dict[str, Any]:
-    return {"order": one.item, "number": one.number, "at": one.at, "seat": one.seat, "text": one.text}
+def _build_remark_columns(remark: state.Remark) -> dict[str, Any]:
+    return {"order": remark.item, "number": remark.number, "at": remark.at, "seat": remark.seat, "text": remark.text}
 
 
-def _build_appraisal_columns(one: state.Appraisal) -> dict[str, Any]:
+def _build_appraisal_columns(appraisal: state.Appraisal) -> dict[str, Any]:
     return {
-        "order": one.item,
-        "seat": one.seat,
-        "duty": one.duty,
-        "number": one.number,
-        "heard": one.heard,
-        "solved": one.solved,
-        "satisfied": one.satisfied,
-        "at": one.at,
+        "order": appraisal.item,
+        "seat": appraisal.seat,
+        "duty": appraisal.duty,
+        "number": appraisal.number,
+        "heard": appraisal.heard,
+        "solved": appraisal.solved,
+        "satisfied": appraisal.satisfied,
+        "at": appraisal.at,
     }
 
 
 RowsByMeeting = defaultdict[tuple[type[Model], int], list[Any]]
 Columns = Callable[[Any], dict[str, Any]]
+# Each attribute of `Room` that is stored in rows, with its model and the function that builds a row's columns.
 PARTS: tuple[tuple[str, type[Any], Columns], ...] = (
     ("speeches", Speech, _build_speech_columns),
     ("motions", Motion, _build_motion_columns),
@@ -88,84 +89,90 @@ PARTS: tuple[tuple[str, type[Any], Columns], ...] = (
     ("remarks", Remark, _build_remark_columns),
     ("appraisals", Appraisal, _build_appraisal_columns),
 )
-_WORDS = {"speeches": "发言", "motions": "动议", "opinions": "意见", "remarks": "随记", "appraisals": "评议"}
-_SEATS = ("seat", "mover", "seconder")
-_SEALED = ("gist", "text")
+_PART_LABELS = {"speeches": "发言", "motions": "动议", "opinions": "意见", "remarks": "随记", "appraisals": "评议"}
+_SEAT_COLUMNS = ("seat", "mover", "seconder")
+_SEALED_TEXT_COLUMNS = ("gist", "text")
 
 
-def save_room_rows(meeting: Meeting, before: Room, after: Room, known: Mapping[str, Model]) -> dict[str, Model]:
-    """Save the meeting room rows that an action changed and return them by uuid; `known` rows are not reread."""
+def save_room_rows(meeting: Meeting, before: Room, after: Room, loaded_rows: Mapping[str, Model]) -> dict[str, Model]:
+    """Save the meeting room rows that an action changed and return them by uuid; `loaded_rows` rows are not reread."""
     written = {}
-    for name, model, columns in PARTS:
-        was = getattr(before, name)
-        for uuid, one in getattr(after, name).items():
-            if was.get(uuid) == one:
+    for part, model, build_columns in PARTS:
+        old_values = getattr(before, part)
+        for uuid, new_value in getattr(after, part).items():
+            if old_values.get(uuid) == new_value:
                 continue
-            values = {key: _resolve_reference(meeting, model, key, value, known) for key, value in columns(one).items()}
-            if uuid in was:
-                row, _new = model.objects.update_or_create(uuid=UUID(uuid), defaults={"meeting": meeting, **values})
+            values = {
+                column: _resolve_reference(meeting, model, column, value, loaded_rows)
+                for column, value in build_columns(new_value).items()
+            }
+            if uuid in old_values:
+                row, _created = model.objects.update_or_create(uuid=UUID(uuid), defaults={"meeting": meeting, **values})
             else:
                 row = model.objects.create(uuid=UUID(uuid), meeting=meeting, **values)
             written[uuid] = row
-            if isinstance(one, state.Motion) and (one.vote or one.earlier):
+            if isinstance(new_value, state.Motion) and (new_value.vote or new_value.earlier):
                 row.counts.all().delete()
-                counts = one.vote.counts if one.vote else ()
+                counts = new_value.vote.counts if new_value.vote else ()
                 Count.objects.bulk_create(
                     Count(motion=row, **vote_counts.build_count_columns(count)) for count in counts
                 )
     return written
 
 
-def _resolve_reference(meeting: Meeting, model: type[Any], key: str, value: Any, known: Mapping[str, Model]) -> Any:
+def _resolve_reference(
+    meeting: Meeting, model: type[Any], column: str, value: Any, loaded_rows: Mapping[str, Model]
+) -> Any:
     """Return the row that a uuid in the room state refers to; other values pass through unchanged."""
-    if key in _SEATS:
+    if column in _SEAT_COLUMNS:
         return Attendance.objects.filter(meeting=meeting, uuid=UUID(value)).first() if value else None
-    if key == "amends":
+    if column == "amends":
         return Motion.objects.filter(uuid=UUID(value)).first() if value else None
-    if key in _SEALED and model is not Motion:
-        return known.get(value) or Sealed.objects.filter(uuid=UUID(value)).first() if value else None
+    if column in _SEALED_TEXT_COLUMNS and model is not Motion:
+        return loaded_rows.get(value) or Sealed.objects.filter(uuid=UUID(value)).first() if value else None
     return value
 
 
 def load_all_room_rows() -> RowsByMeeting:
     """Return the rows of all meeting rooms, keyed by model and the meeting's primary key."""
-    found: RowsByMeeting = defaultdict(list)
-    for _name, model, _columns in PARTS:
-        joined = [one.name for one in model._meta.concrete_fields if one.is_relation and one.name != "meeting"]  # noqa: SLF001
-        for row in model.objects.select_related(*joined):
-            found[model, row.meeting_id].append(row)
+    rows_by_meeting: RowsByMeeting = defaultdict(list)
+    for _name, model, _build_columns in PARTS:
+        fields = model._meta.concrete_fields  # noqa: SLF001
+        relations = [field.name for field in fields if field.is_relation and field.name != "meeting"]
+        for row in model.objects.select_related(*relations):
+            rows_by_meeting[model, row.meeting_id].append(row)
     for count in Count.objects.select_related("motion"):
-        found[Count, count.motion.meeting_id].append(count)
-    return found
+        rows_by_meeting[Count, count.motion.meeting_id].append(count)
+    return rows_by_meeting
 
 
-def list_room_mismatches(meeting: Meeting, room: Room, found: RowsByMeeting) -> Iterator[str]:
+def list_room_mismatches(meeting: Meeting, room: Room, rows_by_meeting: RowsByMeeting) -> Iterator[str]:
     """Yield the Chinese name of each part of a meeting room whose rows differ from its entries."""
-    for name, model, columns in PARTS:
-        rows = {str(row.uuid): row for row in found[model, meeting.pk]}
-        said = getattr(room, name)
-        if rows.keys() != said.keys():
-            yield f"{_WORDS[name]}的条数"
-        for uuid in rows.keys() & said.keys():
-            for key, value in columns(said[uuid]).items():
-                if _to_state_value(key, getattr(rows[uuid], key)) != value:
-                    yield f"{_WORDS[name]}（{key}）"
-    counts = {
+    for part, model, build_columns in PARTS:
+        rows = {str(row.uuid): row for row in rows_by_meeting[model, meeting.pk]}
+        expected = getattr(room, part)
+        if rows.keys() != expected.keys():
+            yield f"{_PART_LABELS[part]}的条数"
+        for uuid in rows.keys() & expected.keys():
+            for column, value in build_columns(expected[uuid]).items():
+                if _to_state_value(column, getattr(rows[uuid], column)) != value:
+                    yield f"{_PART_LABELS[part]}（{column}）"
+    stored_counts = {
         (str(row.motion.uuid), row.channel): (row.issued, row.yes, row.no, row.abstain, row.invalid)
-        for row in found[Count, meeting.pk]
+        for row in rows_by_meeting[Count, meeting.pk]
     }
-    said_counts = {
+    expected_counts = {
         (uuid, count.channel): (count.issued, count.yes, count.no, count.abstain, count.invalid)
         for uuid, motion in room.motions.items()
         for count in (motion.vote.counts if motion.vote else ())
     }
-    if counts != said_counts:
+    if stored_counts != expected_counts:
         yield "票数"
 
 
-def _to_state_value(key: str, value: Any) -> Any:
+def _to_state_value(column: str, value: Any) -> Any:
     """Convert a column value to its form in the room state: a row becomes its uuid, a missing row ""."""
-    if value is None and key in (*_SEATS, *_SEALED, "amends"):
+    if value is None and column in (*_SEAT_COLUMNS, *_SEALED_TEXT_COLUMNS, "amends"):
         return ""
     if hasattr(value, "uuid"):
         return str(value.uuid)

@@ -35,7 +35,7 @@ urlpatterns = [
     path("desk/meetings/<str:number>/seat/<uuid:seat>/who/", sign_in_corrections.correct_sign_in, name="wrong_seat"),
     path("desk/meetings/<str:number>/room/", room.show_meeting_room, name="room"),
     path("desk/meetings/<str:number>/room/who/", room.show_room_status, name="room_who"),
-    path("desk/meetings/<str:number>/room/<slug:what>/", room.submit_room_act, name="room_act"),
+    path("desk/meetings/<str:number>/room/<slug:what>/", room.submit_meeting_room_action, name="room_act"),
     path("desk/meetings/<str:number>/after/", meeting_record.serve_legacy_minutes_page, name="keep_minutes"),
     path(
         "desk/meetings/<str:number>/after/<slug:what>/",

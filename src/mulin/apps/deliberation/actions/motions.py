@@ -33,12 +33,13 @@ def propose_motion(
     at: datetime | None = None,
 ) -> Motion:
     """Put a motion before the meeting; with `amends`, an amendment that gives that motion's whole new text."""
-    said = clean_long_text(text, LONGEST_TEXT)
+    clean_text = clean_long_text(text, LONGEST_TEXT)
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
-            changed = str(amends) if amends else ""
+            amended_id = str(amends) if amends else ""
             room.apply_entry(
-                "motion_moved", {"item": item, "text": said, "mover": str(mover) if mover else "", "amends": changed}
+                "motion_moved",
+                {"item": item, "text": clean_text, "mover": str(mover) if mover else "", "amends": amended_id},
             )
         return Motion.objects.get(uuid=room.act)
 
@@ -74,10 +75,10 @@ def reword_motion(
     at: datetime | None = None,
 ) -> Motion:
     """Record the mover's own rewording of a motion; the earlier text stays in the register."""
-    said = clean_long_text(text, LONGEST_TEXT)
+    clean_text = clean_long_text(text, LONGEST_TEXT)
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
-            room.apply_entry("motion_amended", {"motion": str(motion), "text": said})
+            room.apply_entry("motion_amended", {"motion": str(motion), "text": clean_text})
         return Motion.objects.get(uuid=motion)
 
 
@@ -114,14 +115,15 @@ def record_vote_count(
     """Record a motion's count of hands and ballots, judged against the attendance at time `at`."""
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
-            moved = room.state.motions.get(str(motion))
-            if moved is None:
+            motion_state = room.state.motions.get(str(motion))
+            if motion_state is None:
                 raise Refusal(_("没有这个动议。"))
-            require_impartial_counter(room, moved)
-            require_votable_item(room.outer.state, moved.item, room.at)
-            made = vote_counts.compute_vote(room.outer.state, moved.item, room.at, tuple(counts))
-            plain = [vote_counts.serialize_count(one) for one in counts]
+            require_impartial_counter(room, motion_state)
+            require_votable_item(room.meeting_transaction.state, motion_state.item, room.at)
+            # The entry stores the verdict with its figures; `apply_vote_counted` recomputes and compares them.
+            vote = vote_counts.compute_vote(room.meeting_transaction.state, motion_state.item, room.at, tuple(counts))
+            count_dicts = [vote_counts.serialize_count(count) for count in counts]
             room.apply_entry(
-                "counted", {"motion": str(motion), "counts": plain, **vote_counts.serialize_vote_figures(made)}
+                "counted", {"motion": str(motion), "counts": count_dicts, **vote_counts.serialize_vote_figures(vote)}
             )
         return Motion.objects.get(uuid=motion)

@@ -47,8 +47,10 @@ def _apply_ballot_event(
     """Write one ballot entry unless it is a replay; refuse if the recorder is recused from the item."""
     with held as room:
         if not room.is_replay:
-            aside = {name for name, seat in room.outer.state.seats.items() if item in seat.conflicts}
-            hers = aside and aside & list_seats_of_logins(room.outer.meeting, [room.outer.writer.by.ref])
+            aside = {name for name, seat in room.meeting_transaction.state.seats.items() if item in seat.conflicts}
+            hers = aside and aside & list_seats_of_logins(
+                room.meeting_transaction.meeting, [room.meeting_transaction.writer.by.ref]
+            )
             require(not hers, _("这个议题您要回避，请另一位同事登录来记。"))
             room.apply_entry(verb, {"item": item, **facts(room)})
         return option_ballots.get_option_poll(room.state, item)

@@ -55,9 +55,9 @@ def record_remark(
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if room.is_replay:
             return Remark.objects.get(uuid=room.act)
-        meeting = room.outer.meeting
+        meeting = room.meeting_transaction.meeting
         row = Attendance.objects.filter(meeting=meeting, uuid=seat).select_related("person").first() if seat else None
-        about = room.outer.state.items[item].about if item in room.outer.state.items else ""
+        about = room.meeting_transaction.state.items[item].about if item in room.meeting_transaction.state.items else ""
         noted = RemarkNoted(
             meeting=number,
             act=room.act,

@@ -27,44 +27,48 @@ Row = TypeVar("Row", bound=Model)
 
 @dataclass
 class RoomTransaction(FoldedTransaction[Room]):
-    """A meeting room's state during one action, inside the `outer` transaction that has locked the meeting."""
+    """A meeting room's state during one action, inside the transaction that has locked the meeting.
 
-    outer: MeetingTransaction
+    `act` is the submission's uuid, which also becomes the uuid of the motion or speech that it creates.
+    `at` is when the action took place in the room.
+    """
+
+    meeting_transaction: MeetingTransaction
     act: str
     at: datetime
-    rows: dict[str, Model] = field(default_factory=dict)  # what this act has stored, by uuid
+    rows: dict[str, Model] = field(default_factory=dict)  # the rows that this action has saved, by uuid
 
     @property
     def thread(self) -> Thread:
         """Return the meeting's thread."""
-        return self.outer.thread
+        return self.meeting_transaction.thread
 
-    def apply_entry(self, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> Room:
+    def apply_entry(self, event_type: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> Room:
         """Apply a register entry, adding the uuid and time of the submitted action to its payload."""
         stamped = {"act": self.act, "at": self.at.isoformat(), **payload}
-        return super().apply_entry(verb, stamped, on_behalf_of=on_behalf_of)
+        return super().apply_entry(event_type, stamped, on_behalf_of=on_behalf_of)
 
     def check_entry(self, entry: EntryData) -> Room:
         """Validate a register entry against the meeting room's rules and return the new state."""
-        return rules.apply_room_entry(self.state, self.outer.state, entry)
+        return rules.apply_room_entry(self.state, self.meeting_transaction.state, entry)
 
     def project_entry(self, entry: EntryData, before: Room, /) -> None:
         """Update the meeting room's database rows after a register entry."""
-        self.outer.lines.append(entry)
-        self.rows |= save_room_rows(self.outer.meeting, before, self.state, self.rows)
+        self.meeting_transaction.lines.append(entry)
+        self.rows |= save_room_rows(self.meeting_transaction.meeting, before, self.state, self.rows)
 
     def store_erasable_text(self, text: str) -> dict[str, Any] | None:
         """Store a text as an erasable row and return its reference for an entry, or None if the text is empty."""
         if not text:
             return None
-        row, named = store_sealed_text(text)
+        row, reference = store_sealed_text(text)
         self.rows[str(row.uuid)] = row
-        return named
+        return reference
 
-    def get_row(self, model: type[Row], name: uuid.UUID | str) -> Row:
+    def get_row(self, model: type[Row], row_uuid: uuid.UUID | str) -> Row:
         """Return the row with a uuid, querying only if this transaction has not just written it."""
-        found = self.rows.get(str(name))
-        return found if isinstance(found, model) else model._default_manager.get(uuid=name)  # noqa: SLF001 - public by name
+        row = self.rows.get(str(row_uuid))
+        return row if isinstance(row, model) else model._default_manager.get(uuid=row_uuid)  # noqa: SLF001 - public by name
 
 
 @contextmanager
@@ -72,7 +76,9 @@ def room_transaction(
     number: str, *, by: Viewer, now: datetime, act: uuid.UUID | None = None, at: datetime | None = None
 ) -> Iterator[RoomTransaction]:
     """Lock the meeting with this number and yield a transaction with its current room state."""
-    name = act or uuid.uuid4()
-    with meeting_transaction(number, by=by, now=now, act=name) as held:
-        _meeting, room = rules.compute_meeting_and_room(held.lines)
-        yield RoomTransaction(held.writer, room, held, str(name), at or now, earlier_result=held.earlier_result)
+    action_id = act or uuid.uuid4()
+    with meeting_transaction(number, by=by, now=now, act=action_id) as locked:
+        _meeting, room = rules.compute_meeting_and_room(locked.lines)
+        yield RoomTransaction(
+            locked.writer, room, locked, str(action_id), at or now, earlier_result=locked.earlier_result
+        )

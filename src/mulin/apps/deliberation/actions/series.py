@@ -40,7 +40,7 @@ def add_meeting_to_series(*, number: str, series: Series, by: Viewer, now: datet
     with room_transaction(number, by=by, now=now) as room:
         order = series.steps.count() + 1
         room.apply_entry("series_joined", {"series": str(series.uuid), "order": order})
-        return SeriesStep.objects.create(series=series, meeting=room.outer.meeting, order=order)
+        return SeriesStep.objects.create(series=series, meeting=room.meeting_transaction.meeting, order=order)
 
 
 def create_follow_up_meeting(

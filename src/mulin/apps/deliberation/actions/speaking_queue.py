@@ -27,7 +27,7 @@ def request_floor(
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
             require_agenda_item(
-                room.outer.state, item
+                room.meeting_transaction.state, item
             )  # not in the rules: entries stored without this check must still fold
             room.apply_entry("speech_asked", {"item": item, "seat": str(seat), "side": side})
         return room.get_row(Speech, room.act)
@@ -51,7 +51,7 @@ def record_speech(
     said = clean_long_text(gist, LONGEST_GIST)
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
-            require_agenda_item(room.outer.state, item)
+            require_agenda_item(room.meeting_transaction.state, item)
             fact = {"item": item, "seat": str(seat), "side": side, "seconds": seconds}
             room.apply_entry(
                 "spoken", {**fact, "speech": str(speech) if speech else "", "gist": room.store_erasable_text(said)}

@@ -21,26 +21,24 @@ from mulin.core.meetings.rules import ChannelCount
 from mulin.core.refusals import Changed, Refusal
 
 LONGEST_REASON = 200
-ELECTION_KEYWORDS = (
-    "选",
-    "推荐",
-    "推举",
-    "提名",
-    "担任",
-    "聘",
-    "罢免",
-)  # a motion has no list of candidates, only its words
+# A motion has no list of candidates, so an election is recognised by these words in its text.
+ELECTION_KEYWORDS = ("选", "推荐", "推举", "提名", "担任", "聘", "罢免")
 VOID_VOTE_REASON = "表决时在场的人数不对，这次表决不算，下次重议。"
 
 
 def require_impartial_counter(room: RoomTransaction, motion: state.Motion) -> None:
     """Refuse a vote count from the motion's mover, a person recused from its item, or a candidate it names."""
-    aside = {name for name, seat in room.outer.state.seats.items() if motion.item in seat.conflicts}
-    if list_seats_of_logins(room.outer.meeting, [room.outer.writer.by.ref]) & {motion.mover, *aside}:
+    recused_seats = {
+        name for name, seat in room.meeting_transaction.state.seats.items() if motion.item in seat.conflicts
+    }
+    if list_seats_of_logins(room.meeting_transaction.meeting, [room.meeting_transaction.writer.by.ref]) & {
+        motion.mover,
+        *recused_seats,
+    }:
         raise Refusal(_("这个动议是您提的，或者您要回避，票数请另一位同事登录来记。"))
-    subject = f"{room.outer.state.items[motion.item].title} {motion.text}"
+    subject = f"{room.meeting_transaction.state.items[motion.item].title} {motion.text}"
     if any(word in subject for word in ELECTION_KEYWORDS) and any(
-        name in subject for name in list_viewer_names(room.outer.writer.by)
+        name in subject for name in list_viewer_names(room.meeting_transaction.writer.by)
     ):
         raise Refusal(_("这次表决的人选里有您，票数请另一位同事登录来记。"))
 
@@ -59,34 +57,43 @@ def correct_vote_count(
 ) -> Motion:
     """Correct mistyped vote figures until the minutes are confirmed; old and new figures both stay public.
 
-    Where the verdict turns, the result of the item says so and those concerned are told.
+    If the verdict changes, the agenda item's result is corrected and the people concerned are notified.
 
     Raises
     ------
     Changed
-        More counts were replaced than `based_on` says.
+        Somebody else corrected the count meanwhile; `based_on` is the number of earlier counts the user saw.
     """
-    said = clean_long_text(reason, LONGEST_REASON)
+    clean_reason = clean_long_text(reason, LONGEST_REASON)
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
-            moved = room.state.motions.get(str(motion))
-            if moved is None or moved.vote is None:
+            motion_state = room.state.motions.get(str(motion))
+            if motion_state is None or motion_state.vote is None:
                 raise Refusal(_("这个动议还没有记过票数。"))
-            if based_on not in {None, len(moved.earlier)}:
+            if based_on not in {None, len(motion_state.earlier)}:
                 raise Changed(_("您打开以后，有人改过票数。请对照上面新的票数再保存一次。"))
-            require_impartial_counter(room, moved)
+            require_impartial_counter(room, motion_state)
             # The corrected figures are judged against the attendance at the time of the original vote.
-            made = vote_counts.compute_vote(room.outer.state, moved.item, moved.vote.at, tuple(counts))
-            plain = [vote_counts.serialize_count(one) for one in counts]
+            vote = vote_counts.compute_vote(
+                room.meeting_transaction.state, motion_state.item, motion_state.vote.at, tuple(counts)
+            )
+            count_dicts = [vote_counts.serialize_count(count) for count in counts]
             room.apply_entry(
                 "count_corrected",
-                {"motion": str(motion), "counts": plain, "reason": said, **vote_counts.serialize_vote_figures(made)},
+                {
+                    "motion": str(motion),
+                    "counts": count_dicts,
+                    "reason": clean_reason,
+                    **vote_counts.serialize_vote_figures(vote),
+                },
             )
-            if made.passed != moved.vote.passed and not moved.amends:
+            if vote.passed != motion_state.vote.passed and not motion_state.amends:
                 if Resolution.objects.filter(motion__uuid=motion).exclude(state=Resolution.State.REVOKED).exists():
                     raise Refusal(_("照新的票数，动议没有通过。它已经立成决议，请先撤销决议，再更正。"))
-                verdict = "通过" if made.passed else "没有通过"
-                correct_item_result(room.outer, moved.item, f"票数更正以后，动议{verdict}：{moved.text}")
+                verdict = "通过" if vote.passed else "没有通过"
+                correct_item_result(
+                    room.meeting_transaction, motion_state.item, f"票数更正以后，动议{verdict}：{motion_state.text}"
+                )
         return Motion.objects.get(uuid=motion)
 
 
@@ -94,19 +101,21 @@ def reopen_motion(*, number: str, motion: UUID, by: Viewer, now: datetime, act: 
     """Reopen a motion whose vote was invalid; an agenda item already settled is postponed to another meeting."""
     with room_transaction(number, by=by, now=now, act=act) as room:
         if not room.is_replay:
-            moved = room.apply_entry("motion_reopened", {"motion": str(motion)}).motions[str(motion)]
-            for row in Resolution.objects.filter(motion__uuid=motion).exclude(state=Resolution.State.REVOKED):
-                revoke_resolution(number=row.thread.number, reason=VOID_VOTE_REASON, by=by, now=now)
-            if not moved.amends:
-                correct_item_result(room.outer, moved.item, VOID_VOTE_REASON, postponed=True)
+            motion_state = room.apply_entry("motion_reopened", {"motion": str(motion)}).motions[str(motion)]
+            for resolution in Resolution.objects.filter(motion__uuid=motion).exclude(state=Resolution.State.REVOKED):
+                revoke_resolution(number=resolution.thread.number, reason=VOID_VOTE_REASON, by=by, now=now)
+            if not motion_state.amends:
+                correct_item_result(room.meeting_transaction, motion_state.item, VOID_VOTE_REASON, postponed=True)
         return Motion.objects.get(uuid=motion)
 
 
 def on_sitting_changed(event: SittingChanged) -> None:
     """Clear the speaking queue and reopen the motions that a broken-off sitting could not validly decide."""
     with room_transaction(event.meeting, by=SYSTEM, now=event.at) as room:
-        if speaking_queue.list_stale_floor_requests(room.state, room.outer.state):
+        if speaking_queue.list_stale_floor_requests(room.state, room.meeting_transaction.state):
             room.apply_entry("queue_cleared", {})
-    for name, moved in room.state.motions.items():
-        if moved.state == "closed" or vote_counts.find_vote_invalidity(room.outer.state, moved):
-            reopen_motion(number=event.meeting, motion=UUID(name), by=SYSTEM, now=event.at)
+    for motion_id, motion_state in room.state.motions.items():
+        if motion_state.state == "closed" or vote_counts.find_vote_invalidity(
+            room.meeting_transaction.state, motion_state
+        ):
+            reopen_motion(number=event.meeting, motion=UUID(motion_id), by=SYSTEM, now=event.at)

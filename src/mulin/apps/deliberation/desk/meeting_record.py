@@ -218,7 +218,7 @@ def extend_meeting_record(request: Request, meeting: Meeting) -> MeetingRecordEx
     opinions = Link(_("答复意见"), address, "send", _("会后办理"))
     found = build_paper_vote_action(meeting, held.state, request.viewer, held.now)
     turn = _find_post_meeting_step(held, opinions) if held.over else None
-    if found and found["vote"].offered and not held.read.said.undecided:
+    if found and found["vote"].offered and not held.record.room_state.undecided:
         turn = MeetingNextStep(
             "vote", _("会开完后，照签到表和计票单登记表决结果；也可以进入会场边开边记。"), first=True
         )

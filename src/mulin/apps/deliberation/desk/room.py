@@ -15,7 +15,7 @@ from django.utils import timezone
 from django.utils.cache import patch_cache_control
 
 from mulin.apps.deliberation.desk.room_handlers import ROOM_HANDLERS
-from mulin.apps.deliberation.desk.submissions import ActResult, Choices, Rest, SubmittedAct
+from mulin.apps.deliberation.desk.submissions import Choices, Rest, RoomActionResult, RoomSubmission
 from mulin.apps.deliberation.forms.room import COUNT_FIELD_LABELS
 from mulin.apps.deliberation.models import Count, Side
 from mulin.apps.deliberation.queries.room import RoomPage, build_room_page
@@ -51,10 +51,10 @@ class FreshUuid:
 
 def _get_managed_meeting_and_viewer(request: Request, number: str) -> tuple[Meeting, Viewer]:
     viewer = request.viewer
-    rows = Meeting.objects.select_related("thread", "place")
-    row = gate.get_visible_or_404(rows, viewer, "read", thread__number=number)
-    gate.require_permission(viewer, "keep", row)
-    return row, viewer
+    meetings = Meeting.objects.select_related("thread", "place")
+    meeting = gate.get_visible_or_404(meetings, viewer, "read", thread__number=number)
+    gate.require_permission(viewer, "keep", meeting)  # the permission to keep the meeting's record
+    return meeting, viewer
 
 
 def _get_default_contribution_kind(room: RoomPage) -> str:
@@ -65,47 +65,54 @@ def _get_default_contribution_kind(room: RoomPage) -> str:
     return "speech" if procedure is not None and procedure.majority is not None else "remark"
 
 
-def _list_ballot_fields(typed: dict[str, str]) -> list[tuple[str, list[tuple[str, Any, str]]]]:
+def _list_ballot_fields(typed_values: dict[str, str]) -> list[tuple[str, list[tuple[str, Any, str]]]]:
     """Return the count fields for paper and secret ballots, with the values typed so far."""
-    sheets = [one for one in Count.Channel.choices if one[0] != Count.Channel.HAND]
+    ballot_channels = [choice for choice in Count.Channel.choices if choice[0] != Count.Channel.HAND]
     return [
         (
-            str(name),
-            [(f"{code}_{part}", label, typed.get(f"{code}_{part}", "")) for part, label in COUNT_FIELD_LABELS.items()],
+            str(channel_label),
+            [
+                (f"{channel}_{part}", label, typed_values.get(f"{channel}_{part}", ""))
+                for part, label in COUNT_FIELD_LABELS.items()
+            ],
         )
-        for code, name in sheets
+        for channel, channel_label in ballot_channels
     ]
 
 
-def _parse_item_number(given: str | None) -> int:
-    return int(given) if given and given.isascii() and given.isdigit() and len(given) < 4 else 0
+def _parse_item_number(text: str | None) -> int:
+    return int(text) if text and text.isascii() and text.isdigit() and len(text) < 4 else 0
 
 
 def _render_room_page(
-    request: Request, row: Meeting, viewer: Viewer, item: int, typed: dict[str, Any] | None = None
+    request: Request, meeting: Meeting, viewer: Viewer, item: int, refused_input: dict[str, Any] | None = None
 ) -> HttpResponse:
-    """Render the meeting room page; `typed` holds the refused input, by form."""
-    now, typed = timezone.now(), typed or {}
-    room = build_room_page(row, viewer, now, item=item)
-    heard = [one.about for one in room.state.items.values() if one.about and row.procedure.startswith("delegates@")]
+    """Render the meeting room page; `refused_input` holds the refused input, by form."""
+    now, refused_input = timezone.now(), refused_input or {}
+    room = build_room_page(meeting, viewer, now, item=item)
+    agenda_numbers = [
+        agenda_item.about
+        for agenda_item in room.state.items.values()
+        if agenda_item.about and meeting.procedure.startswith("delegates@")
+    ]
     context = {
         "room": room,
-        "elections": Thread.objects.filter(kind="election", number__in=heard).values_list("number", flat=True),
-        "meeting": row,
+        "elections": Thread.objects.filter(kind="election", number__in=agenda_numbers).values_list("number", flat=True),
+        "meeting": meeting,
         "procedure": room.state.procedure,
         "left_out": describe_roll_shortfall(room.state) if room.phase == "before" else "",
-        "sent": pre_meeting_input.list_pre_meeting_input(row, viewer) if room.phase in {"before", "open"} else [],
+        "sent": pre_meeting_input.list_pre_meeting_input(meeting, viewer) if room.phase in {"before", "open"} else [],
         "usual": _get_default_contribution_kind(room),
-        "typed": typed,
-        "here": reverse("deliberation:room", args=[row.thread.number]),
+        "typed": refused_input,
+        "here": reverse("deliberation:room", args=[meeting.thread.number]),
         "fresh": FreshUuid(),
         "sides": Side.choices,
-        "ballots": _list_ballot_fields(typed.get("count", {})),
-        "units": list_units_for_place(row.place_path) if room.phase in {"before", "open"} else (),
+        "ballots": _list_ballot_fields(refused_input.get("count", {})),
+        "units": list_units_for_place(meeting.place_path) if room.phase in {"before", "open"} else (),
         "owner": viewer.ref.removeprefix("login:"),
         "on": request.GET.get("on", ""),
     }
-    return render(request, "deliberation/room.html", context, status=INVALID_FORM_STATUS if typed else 200)
+    return render(request, "deliberation/room.html", context, status=INVALID_FORM_STATUS if refused_input else 200)
 
 
 @declare_page_access(verb="meeting.call")
@@ -116,42 +123,45 @@ def show_meeting_room(request: Request, number: str) -> HttpResponse:
     )
 
 
-def _clamp_act_time(given: datetime | None, now: datetime) -> datetime:
+def _clamp_action_time(device_time: datetime | None, now: datetime) -> datetime:
     """Return the time of a submitted action, capped at now in case the device's clock runs ahead."""
-    return min(given, now) if given else now
+    return min(device_time, now) if device_time else now
 
 
 def _join_form_errors(form: Any) -> str:
     return " ".join(str(error) for errors in form.errors.values() for error in errors)
 
 
-def _build_refusal_response(no: Refusal) -> dict[str, Any]:
+def _build_refusal_response(refusal: Refusal) -> dict[str, Any]:
     """Return a refusal's message, with any choices to pick from and any input left unprocessed."""
-    answer: dict[str, Any] = {"error": str(no)}
-    if isinstance(no, Choices):
-        answer["choices"] = no.choices
-    if isinstance(no, Rest):
-        answer["rest"] = no.values
-    return answer
+    body: dict[str, Any] = {"error": str(refusal)}
+    if isinstance(refusal, Choices):
+        body["choices"] = refusal.choices
+    if isinstance(refusal, Rest):
+        body["rest"] = refusal.values
+    return body
 
 
-def _run_room_handler(request: Request, row: Meeting, viewer: Viewer, what: str) -> ActResult | dict[str, Any]:
+def _run_room_handler(
+    request: Request, meeting: Meeting, viewer: Viewer, action_name: str
+) -> RoomActionResult | dict[str, Any]:
     """Validate a room form and run its handler; return the result, or a dict that explains the refusal."""
-    kind, do = ROOM_HANDLERS[what]
-    form, now = kind(request.POST, request.FILES), timezone.now()
+    form_class, handler = ROOM_HANDLERS[action_name]
+    form, now = form_class(request.POST, request.FILES), timezone.now()
     if not form.is_valid():
         return {"error": _join_form_errors(form)}
     data = form.cleaned_data
     try:
-        return do(SubmittedAct(row, data, viewer, now, _clamp_act_time(data["at"], now), data["act"] or uuid4()))
-    except AlreadyThere as there:
-        if _is_json_request(
-            request
-        ):  # two recorders signed in the same person, who keeps one seat; later acts go to that seat
-            return ActResult(str(there), seat=str(there.seat.uuid))
-        return _build_refusal_response(there)
-    except Refusal as no:
-        return _build_refusal_response(no)
+        return handler(
+            RoomSubmission(meeting, data, viewer, now, _clamp_action_time(data["at"], now), data["act"] or uuid4())
+        )
+    except AlreadyThere as duplicate:
+        # Two recorders signed in the same person. The device is told the existing seat, and uses it from now on.
+        if _is_json_request(request):
+            return RoomActionResult(str(duplicate), seat=str(duplicate.seat.uuid))
+        return _build_refusal_response(duplicate)
+    except Refusal as refusal:
+        return _build_refusal_response(refusal)
 
 
 def _is_json_request(request: Request) -> bool:
@@ -159,49 +169,52 @@ def _is_json_request(request: Request) -> bool:
 
 
 @declare_page_access(verb="meeting.call", get=False, post=True)
-def submit_room_act(request: Request, number: str, what: str) -> HttpResponse:
-    """Handle one form of the meeting room page; a script gets JSON (200 or 422), a plain form gets the page."""
-    row, viewer = _get_managed_meeting_and_viewer(request, number)
+def submit_meeting_room_action(request: Request, number: str, what: str) -> HttpResponse:
+    """Handle one form of the meeting room page; a script gets JSON (200 or 422), a plain form gets the page.
+
+    `what` is the action's name in the URL, a key of `ROOM_HANDLERS`.
+    """
+    meeting, viewer = _get_managed_meeting_and_viewer(request, number)
     if what not in ROOM_HANDLERS:
         raise Http404
-    came = _run_room_handler(request, row, viewer, what)
+    result = _run_room_handler(request, meeting, viewer, what)
     if _is_json_request(request):
-        answer = {"said": came.said, "seat": came.seat} if isinstance(came, ActResult) else came
-        return JsonResponse(answer, status=200 if isinstance(came, ActResult) else INVALID_FORM_STATUS)
+        body = {"said": result.message, "seat": result.seat} if isinstance(result, RoomActionResult) else result
+        return JsonResponse(body, status=200 if isinstance(result, RoomActionResult) else INVALID_FORM_STATUS)
     item = _parse_item_number(request.POST.get("item"))
-    if isinstance(came, ActResult):
-        messages.success(request, came.said)
-        on = "slips" if what in {"options", "slips", "slip"} else "say"
-        place = f"?item={item}&on={on}#{on}" if item else "?on=come#come"
-        return redirect(reverse("deliberation:room", args=[number]) + place)
-    typed = {**request.POST.dict(), **came.get("rest", {}), **came}
-    return _render_room_page(request, row, viewer, item, {_get_submitted_form_name(request, what): typed})
+    if isinstance(result, RoomActionResult):
+        messages.success(request, result.message)
+        section = "slips" if what in {"options", "slips", "slip"} else "say"
+        query = f"?item={item}&on={section}#{section}" if item else "?on=come#come"
+        return redirect(reverse("deliberation:room", args=[number]) + query)
+    refused_input = {**request.POST.dict(), **result.get("rest", {}), **result}
+    return _render_room_page(request, meeting, viewer, item, {_get_submitted_form_name(request, what): refused_input})
 
 
-def _get_submitted_form_name(request: Request, what: str) -> str:
+def _get_submitted_form_name(request: Request, action_name: str) -> str:
     """Return the name of the form that sent an action, since some forms have several buttons."""
-    if what == "move" and request.POST.get("motion"):
+    if action_name == "move" and request.POST.get("motion"):
         return "reword"
-    return {"back": "went", "chair": "went", "withdraw": "reword"}.get(what, what)
+    return {"back": "went", "chair": "went", "withdraw": "reword"}.get(action_name, action_name)
 
 
 @declare_page_access(everybody=True)
 def show_room_status(request: Request, number: str) -> HttpResponse:
     """Return the login, CSRF token, entry count and server time, which a device checks before showing or sending."""
     viewer = request.viewer
-    answer = JsonResponse({"owner": ""})
+    response = JsonResponse({"owner": ""})
     if viewer.can_somewhere("meeting.call"):
-        row, viewer = _get_managed_meeting_and_viewer(request, number)
-        answer = JsonResponse(
+        meeting, viewer = _get_managed_meeting_and_viewer(request, number)
+        response = JsonResponse(
             {
                 "owner": viewer.ref.removeprefix("login:"),
                 "token": get_token(request),
-                "version": Entry.objects.filter(thread=row.thread_id).count(),
+                "version": Entry.objects.filter(thread=meeting.thread_id).count(),
                 "now": timezone.now().isoformat(),
             }
         )
-    patch_cache_control(answer, private=True, no_store=True)
-    return answer
+    patch_cache_control(response, private=True, no_store=True)
+    return response
 
 
 @declare_page_access(everybody=True)

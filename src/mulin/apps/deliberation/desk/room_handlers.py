@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation import actions
 from mulin.apps.deliberation.desk import sign_in
-from mulin.apps.deliberation.desk.submissions import ActResult, SubmittedAct
+from mulin.apps.deliberation.desk.submissions import RoomActionResult, RoomSubmission
 from mulin.apps.deliberation.desk.vote_counts import confirm_missing_votes
 from mulin.apps.deliberation.forms import room as forms
 from mulin.apps.deliberation.models import Side
@@ -22,167 +22,195 @@ from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 
 
-def _handle_sign_out(sent: SubmittedAct) -> ActResult:
-    row = meetings.sign_out_attendee(seat=sent.resolve_seat_id(), **sent.how)
-    return ActResult(_("%(name)s 走了。") % {"name": row.name})
+def _handle_sign_out(submission: RoomSubmission) -> RoomActionResult:
+    attendee = meetings.sign_out_attendee(seat=submission.resolve_seat_id(), **submission.action_kwargs)
+    return RoomActionResult(_("%(name)s 走了。") % {"name": attendee.name})
 
 
-def _handle_attendee_return(sent: SubmittedAct) -> ActResult:
-    row = meetings.record_attendee_return(seat=sent.resolve_seat_id(), **sent.how)
-    return ActResult(_("%(name)s 回来了。") % {"name": row.name})
+def _handle_attendee_return(submission: RoomSubmission) -> RoomActionResult:
+    attendee = meetings.record_attendee_return(seat=submission.resolve_seat_id(), **submission.action_kwargs)
+    return RoomActionResult(_("%(name)s 回来了。") % {"name": attendee.name})
 
 
-def _handle_take_chair(sent: SubmittedAct) -> ActResult:
-    meetings.record_meeting_chair(seat=sent.resolve_seat_id(), **sent.how)
-    return ActResult(_("主持人已记录。"))
+def _handle_take_chair(submission: RoomSubmission) -> RoomActionResult:
+    meetings.record_meeting_chair(seat=submission.resolve_seat_id(), **submission.action_kwargs)
+    return RoomActionResult(_("主持人已记录。"))
 
 
-def _handle_recusal(sent: SubmittedAct) -> ActResult:
-    meetings.record_attendee_recusal(seat=sent.resolve_seat_id(), order=sent.item, **sent.how)
-    return ActResult(_("已登记回避，这个议题表决时不算这位。"))
+def _handle_recusal(submission: RoomSubmission) -> RoomActionResult:
+    meetings.record_attendee_recusal(
+        seat=submission.resolve_seat_id(), order=submission.item, **submission.action_kwargs
+    )
+    return RoomActionResult(_("已登记回避，这个议题表决时不算这位。"))
 
 
-def _handle_open_session(sent: SubmittedAct) -> ActResult:
-    meetings.open_meeting_sitting(**sent.how)
-    return ActResult(_("开会了。"))
+def _handle_open_session(submission: RoomSubmission) -> RoomActionResult:
+    meetings.open_meeting_sitting(**submission.action_kwargs)
+    return RoomActionResult(_("开会了。"))
 
 
-def _handle_break_off_meeting(sent: SubmittedAct) -> ActResult:
-    meetings.adjourn_without_quorum(**sent.how)
-    return ActResult(_("人不够，今天的会不算。请另外定时间，议题都还在。"))
+def _handle_break_off_meeting(submission: RoomSubmission) -> RoomActionResult:
+    meetings.adjourn_without_quorum(**submission.action_kwargs)
+    return RoomActionResult(_("人不够，今天的会不算。请另外定时间，议题都还在。"))
 
 
-def _handle_contribution(sent: SubmittedAct) -> ActResult:
+def _handle_contribution(submission: RoomSubmission) -> RoomActionResult:
     """Record a contribution as a speech, opinion or remark; without text, as a request for the floor."""
-    data, item = sent.data, sent.item
-    how = data["how"] or (data["usual"] or "speech" if data["words"] else "hand")
+    data, item = submission.data, submission.item
+    kind = data["how"] or (data["usual"] or "speech" if data["words"] else "hand")
     side = data["side"] or Side.ASK
-    if how == "remark":
-        who = sent.resolve_seat_id() if data["seat"] or data["who"] else None
-        row = actions.record_remark(item=item, seat=who, words=data["words"], **sent.how)
-        return ActResult(_("已登记为诉求 %(number)s。") % {"number": row.number})
-    seat = sent.resolve_seat_id()
-    if how == "hand":
-        actions.request_floor(item=item, seat=seat, side=side, **sent.how)
-        return ActResult(_("排上队了。"))
-    if how == "opinion":
-        actions.record_opinion(item=item, seat=seat, side=side, text=data["words"], **sent.how)
-        return ActResult(_("意见已记录。"))
-    speech, asked = _find_floor_request(sent, seat)
+    if kind == "remark":
+        speaker_seat = submission.resolve_seat_id() if data["seat"] or data["who"] else None
+        remark = actions.record_remark(item=item, seat=speaker_seat, words=data["words"], **submission.action_kwargs)
+        return RoomActionResult(_("已登记为诉求 %(number)s。") % {"number": remark.number})
+    seat = submission.resolve_seat_id()
+    if kind == "hand":
+        actions.request_floor(item=item, seat=seat, side=side, **submission.action_kwargs)
+        return RoomActionResult(_("排上队了。"))
+    if kind == "opinion":
+        actions.record_opinion(item=item, seat=seat, side=side, text=data["words"], **submission.action_kwargs)
+        return RoomActionResult(_("意见已记录。"))
+    speech, requested_side = _find_floor_request(submission, seat)
     actions.record_speech(
         item=item,
         seat=seat,
-        side=data["side"] or asked or Side.ASK,
+        side=data["side"] or requested_side or Side.ASK,
         seconds=data["seconds"] or 0,
         gist=data["words"],
         speech=speech,
-        **sent.how,
+        **submission.action_kwargs,
     )
-    return ActResult(_("发言已记录。"))
+    return RoomActionResult(_("发言已记录。"))
 
 
-def _find_floor_request(sent: SubmittedAct, seat: UUID) -> tuple[UUID | None, str]:
+def _find_floor_request(submission: RoomSubmission, seat: UUID) -> tuple[UUID | None, str]:
     """Return a seat's pending request for the floor on the current item, and the side it named."""
-    for name, speech in load_room_state(sent.meeting).speeches.items():
-        if (speech.item, speech.seat, speech.state) == (sent.item, str(seat), "asked"):
-            return UUID(name), speech.side
+    for speech_id, speech in load_room_state(submission.meeting).speeches.items():
+        if (speech.item, speech.seat, speech.state) == (submission.item, str(seat), "asked"):
+            return UUID(speech_id), speech.side
     return None, ""
 
 
-def _handle_withdraw_floor_request(sent: SubmittedAct) -> ActResult:
-    actions.withdraw_floor_request(speech=sent.data["speech"], **sent.how)
-    return ActResult(_("不说了，手放下了。"))
+def _handle_withdraw_floor_request(submission: RoomSubmission) -> RoomActionResult:
+    actions.withdraw_floor_request(speech=submission.data["speech"], **submission.action_kwargs)
+    return RoomActionResult(_("不说了，手放下了。"))
 
 
-def _get_target_motion_id(sent: SubmittedAct) -> UUID:
+def _get_target_motion_id(submission: RoomSubmission) -> UUID:
     """Return the motion named in the form, else the pending amendment or main motion of the item."""
-    if sent.data["motion"]:
-        return UUID(str(sent.data["motion"]))
-    room = load_room_state(sent.meeting)
-    main = room.find_pending_motion(sent.item)
+    if submission.data["motion"]:
+        return UUID(str(submission.data["motion"]))
+    room = load_room_state(submission.meeting)
+    main = room.find_pending_motion(submission.item)
     if not main:
         raise Refusal(_("这个议题还没有人提动议。"))
     return UUID((room.list_pending_amendments(main) or [main])[0])
 
 
-def _handle_propose_motion(sent: SubmittedAct) -> ActResult:
-    who = sent.resolve_seat_id() if sent.data["seat"] or sent.data["who"] else None
-    actions.propose_motion(item=sent.item, text=sent.data["text"], mover=who, amends=sent.data["motion"], **sent.how)
-    return ActResult(_("动议已记录，等待附议。"))
+def _handle_propose_motion(submission: RoomSubmission) -> RoomActionResult:
+    mover_seat = submission.resolve_seat_id() if submission.data["seat"] or submission.data["who"] else None
+    actions.propose_motion(
+        item=submission.item,
+        text=submission.data["text"],
+        mover=mover_seat,
+        amends=submission.data["motion"],
+        **submission.action_kwargs,
+    )
+    return RoomActionResult(_("动议已记录，等待附议。"))
 
 
-def _handle_second_motion(sent: SubmittedAct) -> ActResult:
-    actions.second_motion(motion=_get_target_motion_id(sent), seat=sent.resolve_seat_id(), **sent.how)
-    return ActResult(_("有人附议了。"))
+def _handle_second_motion(submission: RoomSubmission) -> RoomActionResult:
+    actions.second_motion(
+        motion=_get_target_motion_id(submission), seat=submission.resolve_seat_id(), **submission.action_kwargs
+    )
+    return RoomActionResult(_("有人附议了。"))
 
 
-def _handle_reword_motion(sent: SubmittedAct) -> ActResult:
-    actions.reword_motion(motion=_get_target_motion_id(sent), text=sent.data["text"], **sent.how)
-    return ActResult(_("动议改好了，原来的话台账里还有。"))
+def _handle_reword_motion(submission: RoomSubmission) -> RoomActionResult:
+    actions.reword_motion(
+        motion=_get_target_motion_id(submission), text=submission.data["text"], **submission.action_kwargs
+    )
+    return RoomActionResult(_("动议改好了，原来的话台账里还有。"))
 
 
-def _handle_withdraw_motion(sent: SubmittedAct) -> ActResult:
-    actions.withdraw_motion(motion=_get_target_motion_id(sent), **sent.how)
-    return ActResult(_("动议撤回了。"))
+def _handle_withdraw_motion(submission: RoomSubmission) -> RoomActionResult:
+    actions.withdraw_motion(motion=_get_target_motion_id(submission), **submission.action_kwargs)
+    return RoomActionResult(_("动议撤回了。"))
 
 
-def _handle_close_debate(sent: SubmittedAct) -> ActResult:
-    actions.close_debate(motion=_get_target_motion_id(sent), **sent.how)
-    return ActResult(_("讨论完了，请表决。"))
+def _handle_close_debate(submission: RoomSubmission) -> RoomActionResult:
+    actions.close_debate(motion=_get_target_motion_id(submission), **submission.action_kwargs)
+    return RoomActionResult(_("讨论完了，请表决。"))
 
 
-def _handle_vote_count(sent: SubmittedAct) -> ActResult:
-    with write_to_register(by=sent.by, now=sent.now):  # the question takes the count back
-        row = actions.record_vote_count(motion=_get_target_motion_id(sent), counts=sent.data["counts"], **sent.how)
-        confirm_missing_votes(row, sent.data["pick"])
-    return ActResult(_("表决：%(said)s") % {"said": row.get_state_display()})
+def _handle_vote_count(submission: RoomSubmission) -> RoomActionResult:
+    # One transaction around both calls: asking about missing votes raises, which rolls the count back.
+    with write_to_register(by=submission.by, now=submission.now):
+        motion = actions.record_vote_count(
+            motion=_get_target_motion_id(submission), counts=submission.data["counts"], **submission.action_kwargs
+        )
+        confirm_missing_votes(motion, submission.data["pick"])
+    return RoomActionResult(_("表决：%(said)s") % {"said": motion.get_state_display()})
 
 
-def _handle_spending_options(sent: SubmittedAct) -> ActResult:
-    data = sent.data
+def _handle_spending_options(submission: RoomSubmission) -> RoomActionResult:
+    data = submission.data
     money = amounts.parse_amount(data["money"])
     options = amounts.parse_costed_options(data["text"], money)
     actions.set_spending_options(
-        item=sent.item, money=money, options=options, most=data["most"] or 0, anew=data["anew"], **sent.how
+        item=submission.item,
+        money=money,
+        options=options,
+        most=data["most"] or 0,
+        anew=data["anew"],
+        **submission.action_kwargs,
     )
-    return ActResult(_("列好了，请大家勾。"))
+    return RoomActionResult(_("列好了，请大家勾。"))
 
 
-def _handle_option_ballots(sent: SubmittedAct) -> ActResult:
-    slips = actions.record_option_ballots(item=sent.item, text=sent.data["text"], **sent.how).slips
-    return ActResult(
-        _("第 %(n)s 张：%(ticks)s") % {"n": len(slips), "ticks": format_option_ballot(slips[-1] if slips else ())}
+def _handle_option_ballots(submission: RoomSubmission) -> RoomActionResult:
+    ballots = actions.record_option_ballots(
+        item=submission.item, text=submission.data["text"], **submission.action_kwargs
+    ).slips
+    return RoomActionResult(
+        _("第 %(n)s 张：%(ticks)s") % {"n": len(ballots), "ticks": format_option_ballot(ballots[-1] if ballots else ())}
     )
 
 
-def _handle_ballot_correction(sent: SubmittedAct) -> ActResult:
-    actions.correct_option_ballot(item=sent.item, slip=sent.data["slip"], text=sent.data["text"], **sent.how)
-    return ActResult(_("改好了。"))
+def _handle_ballot_correction(submission: RoomSubmission) -> RoomActionResult:
+    actions.correct_option_ballot(
+        item=submission.item, slip=submission.data["slip"], text=submission.data["text"], **submission.action_kwargs
+    )
+    return RoomActionResult(_("改好了。"))
 
 
-def _handle_appraisal(sent: SubmittedAct) -> ActResult:
-    data = sent.data
+def _handle_appraisal(submission: RoomSubmission) -> RoomActionResult:
+    data = submission.data
     answers = {name: data[name] for name in ("duty", "heard", "solved", "satisfied")}
-    actions.record_appraisal(item=sent.item, seat=sent.resolve_seat_id(), **answers, **sent.how)
-    return ActResult(_("评议已记录。"))
+    actions.record_appraisal(
+        item=submission.item, seat=submission.resolve_seat_id(), **answers, **submission.action_kwargs
+    )
+    return RoomActionResult(_("评议已记录。"))
 
 
-def _handle_item_result(sent: SubmittedAct) -> ActResult:
-    if load_room_state(sent.meeting).find_pending_motion(
-        sent.item
-    ):  # a settled item takes no vote, and the meeting could never end
+def _handle_item_result(submission: RoomSubmission) -> RoomActionResult:
+    # A settled item takes no vote, so its pending motion would keep the meeting from ever closing.
+    if load_room_state(submission.meeting).find_pending_motion(submission.item):
         raise Refusal(_("这个议题还有动议没有表决。请先表决，或者在“修正、撤回”里撤回。"))
-    text = sent.data["text"] or (_("没有议到，留到下次。") if sent.data["postponed"] else "")
-    meetings.record_item_result(order=sent.item, text=text, postponed=sent.data["postponed"], **sent.how)
-    return ActResult(_("结果已记录。"))
+    text = submission.data["text"] or (_("没有议到，留到下次。") if submission.data["postponed"] else "")
+    meetings.record_item_result(
+        order=submission.item, text=text, postponed=submission.data["postponed"], **submission.action_kwargs
+    )
+    return RoomActionResult(_("结果已记录。"))
 
 
-def _handle_close_meeting(sent: SubmittedAct) -> ActResult:
-    meetings.close_meeting(summary=sent.data["summary"], **sent.how)
-    return ActResult(_("散会了。纪要在会议的页面上写。"))
+def _handle_close_meeting(submission: RoomSubmission) -> RoomActionResult:
+    meetings.close_meeting(summary=submission.data["summary"], **submission.action_kwargs)
+    return RoomActionResult(_("散会了。纪要在会议的页面上写。"))
 
 
-ROOM_HANDLERS: dict[str, tuple[type[django_forms.Form], Callable[[SubmittedAct], ActResult]]] = {
+# The form and the handler for each action name in the URL.
+ROOM_HANDLERS: dict[str, tuple[type[django_forms.Form], Callable[[RoomSubmission], RoomActionResult]]] = {
     "come": (forms.MeetingSignInForm, sign_in.handle_sign_in),
     "card": (forms.CardPhotoForm, sign_in.handle_card_sign_in),
     "unit": (forms.UnitSignInForm, sign_in.handle_unit_sign_in),

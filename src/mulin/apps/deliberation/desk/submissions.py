@@ -18,32 +18,36 @@ from mulin.core.refusals import Refusal
 
 
 @dataclass(frozen=True)
-class ActResult:
+class RoomActionResult:
     """The success message of a meeting room action, with the `seat` of a person just signed in."""
 
-    said: str
+    message: str
     seat: str = ""
 
 
 class Choices(Refusal):
     """A refusal that asks the user to pick among options, each with a key, a name and a distinguishing note."""
 
-    def __init__(self, said: str, choices: Sequence[tuple[str, str, str]]) -> None:
-        super().__init__(said)
+    def __init__(self, message: str, choices: Sequence[tuple[str, str, str]]) -> None:
+        super().__init__(message)
         self.choices = [{"key": key, "name": name, "note": str(note)} for key, name, note in choices]
 
 
 class Rest(Refusal):
     """A refusal after partial success; `values` is the input that remains in the form."""
 
-    def __init__(self, said: str, values: Mapping[str, str]) -> None:
-        super().__init__(said)
+    def __init__(self, message: str, values: Mapping[str, str]) -> None:
+        super().__init__(message)
         self.values = values
 
 
 @dataclass(frozen=True)
-class SubmittedAct:
-    """A submitted meeting room action; `at` precedes `now` if the device was offline."""
+class RoomSubmission:
+    """A validated form of the meeting room page.
+
+    `at` is when it happened in the room, which precedes `now` if the device was offline. `act` is the uuid that
+    the device gave the submission, so that sending it again changes nothing.
+    """
 
     meeting: Meeting
     data: Mapping[str, Any]
@@ -58,7 +62,7 @@ class SubmittedAct:
         return self.meeting.thread.number
 
     @property
-    def how(self) -> dict[str, Any]:
+    def action_kwargs(self) -> dict[str, Any]:
         """Return the keyword arguments that every meeting room action takes."""
         return {"number": self.number, "by": self.by, "now": self.now, "at": self.at, "act": self.act}
 

@@ -36,31 +36,32 @@ def confirm_missing_votes(motion: Motion, answer: str) -> None:
     Choices
         Votes are missing.
     """
-    votes = sum(one.yes + one.no + one.abstain + one.invalid for one in motion.counts.all())
-    facts = {"present": motion.counted, "votes": votes, "n": motion.counted - votes}
-    key = f"missing:{facts['n']}"
-    if facts["n"] and answer != key:
-        said = _(
+    votes = sum(count.yes + count.no + count.abstain + count.invalid for count in motion.counts.all())
+    params = {"present": motion.counted, "votes": votes, "n": motion.counted - votes}
+    confirmation_key = f"missing:{params['n']}"
+    if params["n"] and answer != confirmation_key:
+        question = _(
             "在场能投票的有 %(present)s 位，只数到 %(votes)s 票，还差 %(n)s 位。请再数一遍；有人走了，先记“走了”。"
         )
-        raise Choices(said % facts, [(key, _("数过了，这 %(n)s 位没有表决") % facts, "")])
+        raise Choices(question % params, [(confirmation_key, _("数过了，这 %(n)s 位没有表决") % params, "")])
 
 
-def _build_count_correction_action(request: Request, read: MeetingRecord, motion: UUID) -> Action:
-    moved = read.said.motions[str(motion)]
-    counts = moved.vote.counts if moved.vote else ()
-    initial = {f"{one.channel}_{name}": getattr(one, name) for one in counts for name in COUNT_FIELD_LABELS}
-    initial |= {name: sum(getattr(one, name) for one in counts) for name in ("area", "area_yes")}
+def _build_count_correction_action(request: Request, record: MeetingRecord, motion: UUID) -> Action:
+    motion_state = record.room_state.motions[str(motion)]
+    counts = motion_state.vote.counts if motion_state.vote else ()
+    initial = {f"{count.channel}_{name}": getattr(count, name) for count in counts for name in COUNT_FIELD_LABELS}
+    initial |= {name: sum(getattr(count, name) for count in counts) for name in ("area", "area_yes")}
 
     def save_correction(form: CountCorrectionForm) -> None:
         data, by, now = form.cleaned_data, request.viewer, timezone.now()
-        facts = {name: data[name] for name in ("counts", "reason", "based_on", "act")}
+        fields = {name: data[name] for name in ("counts", "reason", "based_on", "act")}
         try:
+            # One transaction around both calls: asking about missing votes raises, which rolls the correction back.
             with write_to_register(by=by, now=now):
-                row = actions.correct_vote_count(
-                    number=read.meeting.thread.number, motion=motion, by=by, now=now, **facts
+                corrected = actions.correct_vote_count(
+                    number=record.meeting.thread.number, motion=motion, by=by, now=now, **fields
                 )
-                confirm_missing_votes(row, data["pick"])
+                confirm_missing_votes(corrected, data["pick"])
         except Choices as question:
             form.choices = question.choices
             raise
@@ -68,7 +69,11 @@ def _build_count_correction_action(request: Request, read: MeetingRecord, motion
     return Action(
         _("更正票数"),
         save_correction,
-        partial(CountCorrectionForm, initial=initial, channels=vote_counts.get_meeting_procedure(read.held).channels),
+        partial(
+            CountCorrectionForm,
+            initial=initial,
+            channels=vote_counts.get_meeting_procedure(record.meeting_state).channels,
+        ),
         note=_("更正前后的票数都会公开。已公布的纪要和已张贴的结果，需要另行修改。"),
         success=_("票数已更正。"),
         intro="deliberation/count_intro.html",
@@ -81,23 +86,23 @@ def edit_vote_count(request: Request, number: str, motion: UUID) -> HttpResponse
     """Correct a motion's vote figures or, with `?do=reopen`, reopen a motion whose vote was invalid."""
     meeting = get_managed_meeting_or_404(request, number)
     gate.get_visible_or_404(meeting.motions.all(), request.viewer, "read", uuid=motion)
-    read = load_meeting_record(meeting)
-    moved = read.said.motions[str(motion)]
+    record = load_meeting_record(meeting)
+    motion_state = record.room_state.motions[str(motion)]
     reopening = "reopen" in request.POST or get_requested_action(request) == "reopen"
     subject = build_meeting_subject(
         meeting,
         lambda: {
-            "motion": moved,
-            "account": vote_counts.describe_motion_result(read.held, moved),
-            "doubt": vote_counts.find_vote_invalidity(read.held, moved),
+            "motion": motion_state,
+            "account": vote_counts.describe_motion_result(record.meeting_state, motion_state),
+            "doubt": vote_counts.find_vote_invalidity(record.meeting_state, motion_state),
             "reopening": reopening,
-            "by_area": vote_counts.get_meeting_procedure(read.held).by_area,
+            "by_area": vote_counts.get_meeting_procedure(record.meeting_state).by_area,
             "act": uuid4(),
         },
     )
     if meeting.state not in HELD_STATES:
         subject = replace(subject, url=reverse("deliberation:room", args=[number]))
-    if not moved.vote and request.method != "POST":
+    if not motion_state.vote and request.method != "POST":
         return redirect(subject.url)
     reopen = Action(
         _("重新审议动议"),
@@ -107,5 +112,5 @@ def edit_vote_count(request: Request, number: str, motion: UUID) -> HttpResponse
         intro="deliberation/count_intro.html",
     )
     return serve_action(
-        request, subject, reopen if reopening else _build_count_correction_action(request, read, motion)
+        request, subject, reopen if reopening else _build_count_correction_action(request, record, motion)
     )

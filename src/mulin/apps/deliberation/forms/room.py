@@ -131,13 +131,13 @@ class VoteCountForm(ActForm):
         super().__init__(*args, **kwargs)
         for channel in CHANNELS:
             for name, label in COUNT_FIELD_LABELS.items():
-                wrong = {
+                error_messages = {
                     "invalid": _("票数请写数字。"),
                     "min_value": _("票数不能小于 0。"),
                     "max_value": _("票数太大了。"),
                 }
                 field = WholeNumberField(
-                    label=label, required=False, min_value=0, max_value=MAX_VOTES, error_messages=wrong
+                    label=label, required=False, min_value=0, max_value=MAX_VOTES, error_messages=error_messages
                 )
                 self.fields[f"{channel}_{name}"] = field
 
@@ -181,13 +181,13 @@ class CountCorrectionForm(VoteCountForm):
         """Return each voting method with its fields; a show of hands has only yes, no and abstain."""
         return [
             (
-                str(StoredCount.Channel(code).label),
+                str(StoredCount.Channel(channel).label),
                 [
-                    self[f"{code}_{name}"]
-                    for name in (("yes", "no", "abstain") if code == "hand" else COUNT_FIELD_LABELS)
+                    self[f"{channel}_{name}"]
+                    for name in (("yes", "no", "abstain") if channel == "hand" else COUNT_FIELD_LABELS)
                 ],
             )
-            for code in self.channels
+            for channel in self.channels
         ]
 
 

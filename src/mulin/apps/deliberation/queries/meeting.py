@@ -86,8 +86,8 @@ class AgendaItemSummary:
     @property
     def became(self) -> str:
         """Return the item's result, or "" if it only repeats the text of a passed motion."""
-        said = self.item.disposition
-        return "" if said.strip() in {vote.text.strip() for vote in self.votes if vote.passed} else said
+        result = self.item.disposition
+        return "" if result.strip() in {vote.text.strip() for vote in self.votes if vote.passed} else result
 
 
 @dataclass(frozen=True)
@@ -145,8 +145,8 @@ class MeetingRecord:
 
     meeting: Meeting
     lines: list[EntryData]
-    held: rules.MeetingState
-    said: Room
+    meeting_state: rules.MeetingState
+    room_state: Room
 
     @cached_property
     def seats(self) -> list[Attendance]:
@@ -157,30 +157,30 @@ class MeetingRecord:
 def load_meeting_record(meeting: Meeting, lines: list[EntryData] | None = None) -> MeetingRecord:
     """Load a meeting's entries and compute its state; pass `lines` if the entries are already loaded."""
     lines = lines or load_thread_entries(meeting.thread)
-    held, said = room.compute_meeting_and_room(lines)
-    return MeetingRecord(meeting, lines, held, said)
+    meeting_state, room_state = room.compute_meeting_and_room(lines)
+    return MeetingRecord(meeting, lines, meeting_state, room_state)
 
 
-def _load_visible_texts(read: MeetingRecord, viewer: Viewer) -> dict[str, str]:
+def _load_visible_texts(record: MeetingRecord, viewer: Viewer) -> dict[str, str]:
     """Return the unerased texts of a meeting that the viewer may read, by uuid.
 
     These are speeches, opinions, and the invitees' replies, which are public.
     """
-    wanted = Q(uuid__in=[guest.words for guest in read.held.invited.values() if guest.words])
-    if read.said.speeches:
-        speeches = Speech.objects.filter(meeting=read.meeting, gist__isnull=False)
+    wanted = Q(uuid__in=[guest.words for guest in record.meeting_state.invited.values() if guest.words])
+    if record.room_state.speeches:
+        speeches = Speech.objects.filter(meeting=record.meeting, gist__isnull=False)
         wanted |= Q(pk__in=gate.filter_visible(speeches, viewer, "read").values("gist"))
-    if read.said.opinions:
-        opinions = Opinion.objects.filter(meeting=read.meeting)
+    if record.room_state.opinions:
+        opinions = Opinion.objects.filter(meeting=record.meeting)
         wanted |= Q(pk__in=gate.filter_visible(opinions, viewer, "read").values("text"))
     rows = Sealed.objects.filter(wanted).exclude(text="")
     return {str(uuid): text for uuid, text in rows.values_list("uuid", "text")}
 
 
-def _group_speeches_by_side(said: Room, order: int, texts: Mapping[str, str]) -> list[tuple[str, list[str]]]:
+def _group_speeches_by_side(room_state: Room, order: int, texts: Mapping[str, str]) -> list[tuple[str, list[str]]]:
     titles = {Side.FOR: _("赞成的说"), Side.AGAINST: _("反对的说"), Side.ASK: _("还有人问")}
     spoken = sorted(
-        (one for one in said.speeches.values() if one.item == order and one.gist in texts and one.spoke_at),
+        (one for one in room_state.speeches.values() if one.item == order and one.gist in texts and one.spoke_at),
         key=lambda one: one.spoke_at or one.asked_at,
     )
     found = [(title, [texts[one.gist] for one in spoken if one.side == side]) for side, title in titles.items()]
@@ -286,23 +286,25 @@ def _summarize_delegates(meeting: Meeting, held: rules.MeetingState, *, alone: b
     return Delegates(len(lines), sum(line.affected for line in lines), list(names))
 
 
-def build_meeting_page(read: MeetingRecord, viewer: Viewer, *, now: datetime, alone: bool = False) -> MeetingPage:
+def build_meeting_page(record: MeetingRecord, viewer: Viewer, *, now: datetime, alone: bool = False) -> MeetingPage:
     """Build a meeting's public page in a fixed number of queries; `alone` omits linked records, as on paper."""
-    meeting, held, said = read.meeting, read.held, read.said
+    meeting, meeting_state, room_state = record.meeting, record.meeting_state, record.room_state
     today = to_local_date(now)
-    texts = _load_visible_texts(read, viewer)
-    judged = {one.duty for one in said.appraisals.values()}
+    texts = _load_visible_texts(record, viewer)
+    judged = {one.duty for one in room_state.appraisals.values()}
     duties = (
         list_duties_with_appraisals(Q(resolution__meeting=meeting) | Q(uuid__in=judged))
-        if said.motions or judged
+        if room_state.motions or judged
         else []
     )
-    numbers = {item.about for item in held.items.values()} | {duty.number for duty in duties}
+    numbers = {item.about for item in meeting_state.items.values()} | {duty.number for duty in duties}
     faces, files = (
-        ({}, {}) if alone else (get_visible_threads_by_number(numbers, viewer), _load_public_attachments(meeting, held))
+        ({}, {})
+        if alone
+        else (get_visible_threads_by_number(numbers, viewer), _load_public_attachments(meeting, meeting_state))
     )
     topics = []
-    for order, item in sorted(held.items.items()):
+    for order, item in sorted(meeting_state.items.items()):
         here = [
             duty for duty in duties if duty.resolution.meeting_id == meeting.pk and _get_duty_item_number(duty) == order
         ]
@@ -311,29 +313,29 @@ def build_meeting_page(read: MeetingRecord, viewer: Viewer, *, now: datetime, al
                 order=order,
                 item=item,
                 thread=faces.get(item.about),
-                sides=_group_speeches_by_side(said, order, texts),
-                votes=_list_item_votes(held, said, order),
-                opinions=_list_item_opinions(said, order, texts),
+                sides=_group_speeches_by_side(room_state, order, texts),
+                votes=_list_item_votes(meeting_state, room_state, order),
+                opinions=_list_item_opinions(room_state, order, texts),
                 resolutions=list({duty.resolution_id: duty.resolution for duty in here}.values()),
                 owed=list_duty_progress(here, today),
                 appraised=list_duty_progress(
-                    (duty for duty in duties if _is_appraised_under_item(said, order, duty)), today
+                    (duty for duty in duties if _is_appraised_under_item(room_state, order, duty)), today
                 ),
                 files=[files[sha256] for sha256 in item.files if sha256 in files],
-                ticked=find_option_ballots(said, order, item.title),
+                ticked=find_option_ballots(room_state, order, item.title),
             )
         )
     return MeetingPage(
         meeting=meeting,
-        state=held,
+        state=meeting_state,
         topics=topics,
-        present=_count_attendees_by_capacity(held),
-        powers=_list_official_attendees(held, texts),
-        delegates=_summarize_delegates(meeting, held, alone=alone),
+        present=_count_attendees_by_capacity(meeting_state),
+        powers=_list_official_attendees(meeting_state, texts),
+        delegates=_summarize_delegates(meeting, meeting_state, alone=alone),
         process=[]
         if alone
-        else list_linked_meetings(meeting, [*numbers, *(one.number for one in said.remarks.values())], viewer),
-        notices=[(one, files.get(one.photo)) for one in held.notices],
+        else list_linked_meetings(meeting, [*numbers, *(one.number for one in room_state.remarks.values())], viewer),
+        notices=[(one, files.get(one.photo)) for one in meeting_state.notices],
     )
 
 

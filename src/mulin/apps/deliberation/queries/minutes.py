@@ -29,30 +29,36 @@ from mulin.core.records.days import to_local_date
 RECORDER_EVENT_TYPES = frozenset({"signed_in", "opened", "disposed", "closed", *ROOM_EVENT_TYPES})
 
 
-def _describe_chair(read: MeetingRecord) -> str:
+def _describe_chair(record: MeetingRecord) -> str:
     """Describe a meeting's chair: an office holder by name, a resident only by capacity."""
-    seat = next((row for row in read.seats if row.office and str(row.uuid) == read.held.chair), None)
+    seat = next((row for row in record.seats if row.office and str(row.uuid) == record.meeting_state.chair), None)
     if seat is not None and seat.office is not None:
         return _("%(name)s（%(title)s）") % {"name": seat.name, "title": seat.office.title}
-    return str(Capacity(read.held.seats[read.held.chair].capacity).label) if read.held.chair else ""
+    return (
+        str(Capacity(record.meeting_state.seats[record.meeting_state.chair].capacity).label)
+        if record.meeting_state.chair
+        else ""
+    )
 
 
-def _format_recorder_names(read: MeetingRecord) -> str:
+def _format_recorder_names(record: MeetingRecord) -> str:
     """Return the names of the two staff members who recorded most of a meeting, the busier first."""
-    actors = Counter(line.actor for line in read.lines if line.verb in RECORDER_EVENT_TYPES and line.actor != "system")
+    actors = Counter(
+        line.actor for line in record.lines if line.verb in RECORDER_EVENT_TYPES and line.actor != "system"
+    )
     known = get_public_actor_names(actors)
     return _("、").join(known[actor] for actor, _n in actors.most_common(2) if actor in known)
 
 
-def _list_minutes_header_facts(read: MeetingRecord, page: MeetingPage) -> Iterator[tuple[str, str]]:
+def _list_minutes_header_facts(record: MeetingRecord, page: MeetingPage) -> Iterator[tuple[str, str]]:
     meeting, state = page.meeting, page.state
     yield _("时间"), format_meeting_time(state.opened_at or meeting.starts_at, state.closed_at)
     yield _("地点"), meeting.room
     if meeting.convenor:
         yield _("召集"), meeting.convenor.title
-    if chair := _describe_chair(read):
+    if chair := _describe_chair(record):
         yield _("主持"), chair
-    yield _("记录"), _format_recorder_names(read)
+    yield _("记录"), _format_recorder_names(record)
     entitled = rules.count_entitled_voters(state)
     if entitled:
         yield _("应到"), ngettext("%(n)s 人", "%(n)s 人", entitled) % {"n": entitled}
@@ -109,15 +115,15 @@ def _list_item_paragraphs(topic: AgendaItemSummary) -> Iterator[str]:
         yield _("由%(owner)s在%(day)s以前办好：%(what)s") % facts
 
 
-def draft_minutes(read: MeetingRecord, *, now: datetime) -> str:
+def draft_minutes(record: MeetingRecord, *, now: datetime) -> str:
     """Compose draft minutes from a meeting's record, always in Chinese, from public data and naming no resident."""
     with override("zh-hans"):
-        return _compose_minutes_text(read, now)
+        return _compose_minutes_text(record, now)
 
 
-def _compose_minutes_text(read: MeetingRecord, now: datetime) -> str:
+def _compose_minutes_text(record: MeetingRecord, now: datetime) -> str:
     # Minutes are published, so they are drafted from what an anonymous visitor may read.
-    page = build_meeting_page(read, ANONYMOUS, now=now, alone=True)
+    page = build_meeting_page(record, ANONYMOUS, now=now, alone=True)
     parts = [
         MinutesSection(
             f"{format_chinese_numeral(n)}、{topic.item.title}",
@@ -127,6 +133,8 @@ def _compose_minutes_text(read: MeetingRecord, now: datetime) -> str:
     ]
     return format_minutes_text(
         ParsedMinutes(
-            _("%(title)s会议纪要") % {"title": read.meeting.title}, tuple(_list_minutes_header_facts(read, page)), parts
+            _("%(title)s会议纪要") % {"title": record.meeting.title},
+            tuple(_list_minutes_header_facts(record, page)),
+            parts,
         )
     )

@@ -21,7 +21,7 @@ from mulin.core.records.days import to_local_date
 class MeetingFollowUp:
     """A meeting's minutes, opinions and passed motions, as its organisers need them afterwards."""
 
-    read: MeetingRecord
+    record: MeetingRecord
     minutes: Minutes | None
     passed: Sequence[Motion]
     today: date
@@ -29,27 +29,27 @@ class MeetingFollowUp:
 
     @property
     def meeting(self) -> Meeting:
-        return self.read.meeting
+        return self.record.meeting
 
     @property
     def state(self) -> rules.MeetingState:
         """Return the meeting's state, computed from its entries."""
-        return self.read.held
+        return self.record.meeting_state
 
     @property
     def seats(self) -> Sequence[Attendance]:
         """Return the meeting's attendance rows."""
-        return self.read.seats
+        return self.record.seats
 
     @property
     def opinions(self) -> int:
         """Return the number of opinions given at the meeting."""
-        return len(self.read.said.opinions)
+        return len(self.record.room_state.opinions)
 
     @property
     def unanswered(self) -> int:
         """Return the number of opinions not yet answered."""
-        return sum(not one.answer for one in self.read.said.opinions.values())
+        return sum(not one.answer for one in self.record.room_state.opinions.values())
 
     @property
     def over(self) -> bool:
@@ -78,7 +78,7 @@ class MeetingFollowUp:
                 vote_counts.describe_motion_result(self.state, one),
                 vote_counts.find_vote_invalidity(self.state, one),
             )
-            for name, one in self.read.said.motions.items()
+            for name, one in self.record.room_state.motions.items()
             if one.vote
         ]
 
@@ -89,17 +89,19 @@ class MeetingFollowUp:
 
     def text(self) -> str:
         """Return the text of the posted minutes, or else a draft composed from the meeting's record."""
-        return self.minutes.text if self.minutes else draft_minutes(self.read, now=self.now)
+        return self.minutes.text if self.minutes else draft_minutes(self.record, now=self.now)
 
 
 def load_meeting_follow_up(meeting: Meeting, *, now: datetime) -> MeetingFollowUp:
     """Load a meeting's record with its latest minutes and its passed motions."""
-    read = load_meeting_record(meeting)
+    record = load_meeting_record(meeting)
     passed = Motion.objects.filter(meeting=meeting, state=Motion.State.PASSED, amends=None)
     return MeetingFollowUp(
-        read=read,
-        minutes=meeting.minutes.order_by("-version").first() if read.held.minutes else None,
-        passed=list(passed.select_related("resolution__thread").order_by("order", "pk")) if read.said.motions else [],
+        record=record,
+        minutes=meeting.minutes.order_by("-version").first() if record.meeting_state.minutes else None,
+        passed=list(passed.select_related("resolution__thread").order_by("order", "pk"))
+        if record.room_state.motions
+        else [],
         today=to_local_date(now),
         now=now,
     )

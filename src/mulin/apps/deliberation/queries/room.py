@@ -54,7 +54,7 @@ class MotionRow:
     mover: str
     seconder: str
     result: str = ""
-    doubt: str = ""
+    doubt: str = ""  # why its vote is no longer valid
 
     @property
     def label(self) -> str:
@@ -92,13 +92,13 @@ class RoomAgendaItem:
     order: int
     item: meeting_rules.AgendaItemState
     queue: Sequence[QueuedSpeaker]
-    before: MotionRow | None
-    change: MotionRow | None
+    pending_motion: MotionRow | None
+    pending_amendment: MotionRow | None
     decided: Sequence[MotionRow]
     notes: Sequence[ContributionRow]
-    more: int
+    more: int  # the number of notes left out
     head: Headcount
-    barred: str
+    barred: str  # why the item cannot be voted on, or ""
     duties: Sequence[Duty] = ()
     ticked: OptionBallotSummary | None = None
     drafted: str = ""  # the motion of the draft that the item is about
@@ -106,7 +106,7 @@ class RoomAgendaItem:
     @property
     def passed(self) -> str:
         """Return the text of the item's last passed motion, with which most results begin."""
-        return next((one.motion.text for one in reversed(self.decided) if one.motion.state == "passed"), "")
+        return next((row.motion.text for row in reversed(self.decided) if row.motion.state == "passed"), "")
 
     @property
     def proposed(self) -> str:
@@ -118,12 +118,12 @@ class RoomAgendaItem:
     @property
     def doubtful(self) -> str:
         """Return the uuid of a motion whose vote is no longer valid, or ""."""
-        return next((one.uuid for one in self.decided if one.doubt), "")
+        return next((row.uuid for row in self.decided if row.doubt), "")
 
     @property
     def voting(self) -> MotionRow | None:
         """Return the motion to vote on next: a pending amendment, else the main motion."""
-        return self.change or self.before
+        return self.pending_amendment or self.pending_motion
 
 
 @dataclass(frozen=True)
@@ -135,18 +135,18 @@ class RoomPage:
     version: int
     people: Sequence[RoomAttendee]
     items: Sequence[RoomAgendaItem]
-    now: RoomAgendaItem | None
+    now: RoomAgendaItem | None  # the current agenda item
     head: Headcount
-    lost: str
-    since: datetime | None
-    hindered: Sequence[str]
+    lost: str  # describes the missing quorum, or ""
+    since: datetime | None  # when the quorum was lost
+    hindered: Sequence[str]  # why the meeting cannot be opened yet
     phase: str
     missing: Sequence[tuple[UUID, str, str]] = ()
 
     @property
     def here(self) -> list[RoomAttendee]:
         """Return the attendees who are present now."""
-        return [one for one in self.people if one.here]
+        return [attendee for attendee in self.people if attendee.here]
 
 
 def compute_room_phase(state: meeting_rules.MeetingState, now: datetime) -> str:
@@ -166,28 +166,28 @@ def compute_room_phase(state: meeting_rules.MeetingState, now: datetime) -> str:
 
 def build_room_page(meeting: Meeting, viewer: Viewer, now: datetime, *, item: int = 0) -> RoomPage:
     """Build the meeting room page, reading entries, names and texts once; `item` is the current agenda item."""
-    lines = load_thread_entries(meeting.thread)
-    state, room = rules.compute_meeting_and_room(lines)
+    entries = load_thread_entries(meeting.thread)
+    state, room = rules.compute_meeting_and_room(entries)
     procedure = state.procedure or meeting_rules.NO_PROCEDURE
     people = list_room_attendees(meeting, state, viewer, now)
-    where = compute_room_phase(state, now)
-    reader = _RoomItemBuilder(state, room, {str(one.uuid): one for one in people}, _load_room_texts(room), now)
+    phase = compute_room_phase(state, now)
+    builder = _RoomItemBuilder(state, room, {str(each.uuid): each for each in people}, _load_room_texts(room), now)
     duties = _list_duties_to_appraise(state)
-    items = [reader.build_item(order, duties) for order in state.items]
-    left = [one for one in items if not one.item.disposition]
+    items = [builder.build_item(order, duties) for order in state.items]
+    unsettled = [each for each in items if not each.item.disposition]
     return RoomPage(
         meeting=meeting,
         state=state,
-        version=len(lines),
+        version=len(entries),
         people=people,
         items=items,
-        now=next((one for one in left if one.order == item), left[0] if left else None),
+        now=next((each for each in unsettled if each.order == item), unsettled[0] if unsettled else None),
         head=meeting_rules.compute_headcount_at(procedure, state, now),
-        lost=meeting_rules.describe_missing_quorum(procedure, state, now) if where == "open" else "",
-        since=meeting_rules.find_quorum_lost_time(procedure, state, now) if where == "open" else None,
-        hindered=_list_opening_obstacles(state, now) if where == "before" else (),
-        phase=where,
-        missing=_list_absent_members(meeting, state, viewer) if where in {"before", "open"} else (),
+        lost=meeting_rules.describe_missing_quorum(procedure, state, now) if phase == "open" else "",
+        since=meeting_rules.find_quorum_lost_time(procedure, state, now) if phase == "open" else None,
+        hindered=_list_opening_obstacles(state, now) if phase == "before" else (),
+        phase=phase,
+        missing=_list_absent_members(meeting, state, viewer) if phase in {"before", "open"} else (),
     )
 
 
@@ -195,8 +195,8 @@ def _list_absent_members(
     meeting: Meeting, state: meeting_rules.MeetingState, viewer: Viewer
 ) -> list[tuple[UUID, str, str]]:
     """Return the people on the meeting's list who have not signed in, with a note where a name is ambiguous."""
-    came = {seat.listed for seat in state.sitting_seats.values()}
-    if set(state.roll) <= came:
+    signed_in = {seat.listed for seat in state.sitting_seats.values()}
+    if set(state.roll) <= signed_in:
         return []
     rows = list(meetings.list_visible_roll(meeting, viewer))
     names = Counter(row.name for row in rows)
@@ -207,14 +207,14 @@ def _list_absent_members(
             describe_listed_residence(row) if names[row.name] > 1 or (row.person and row.person.left_on) else "",
         )
         for row in rows
-        if str(row.uuid) not in came
+        if str(row.uuid) not in signed_in
     ]
 
 
 def _list_opening_obstacles(state: meeting_rules.MeetingState, now: datetime) -> list[str]:
     """Return the reasons why the meeting cannot be opened yet."""
-    found = meeting_rules.list_action_violations(state.procedure or meeting_rules.NO_PROCEDURE, state, "open", now)
-    return [one.words for one in found if one.blocks]
+    violations = meeting_rules.list_action_violations(state.procedure or meeting_rules.NO_PROCEDURE, state, "open", now)
+    return [violation.words for violation in violations if violation.blocks]
 
 
 def load_room_state(meeting: Meeting) -> states.Room:
@@ -224,9 +224,9 @@ def load_room_state(meeting: Meeting) -> states.Room:
 
 def _load_room_texts(room: states.Room) -> dict[str, str]:
     """Return the texts of a room's speeches, opinions and remarks by uuid; erased ones are empty."""
-    wanted = [one.gist for one in room.speeches.values() if one.gist]
-    wanted += [one.text for one in room.opinions.values()] + [one.text for one in room.remarks.values()]
-    rows = Sealed.objects.filter(uuid__in=wanted).values_list("uuid", "text") if wanted else ()
+    text_ids = [one.gist for one in room.speeches.values() if one.gist]
+    text_ids += [one.text for one in room.opinions.values()] + [one.text for one in room.remarks.values()]
+    rows = Sealed.objects.filter(uuid__in=text_ids).values_list("uuid", "text") if text_ids else ()
     return {str(uuid): text for uuid, text in rows}
 
 
@@ -235,10 +235,10 @@ def _list_duties_to_appraise(state: meeting_rules.MeetingState) -> list[Duty]:
     numbers = [item.about for item in state.items.values() if item.about and item.purpose == "evaluate"]
     if not numbers:
         return []
-    again = ResolvedMatter.objects.filter(
+    reopened = ResolvedMatter.objects.filter(
         resolution=OuterRef("resolution"), number=OuterRef("number"), state="reopened"
     )
-    rows = Duty.objects.filter(~Exists(again), number__in=numbers, done_at__isnull=False)
+    rows = Duty.objects.filter(~Exists(reopened), number__in=numbers, done_at__isnull=False)
     return list(rows.select_related("owner").order_by("pk"))
 
 
@@ -260,19 +260,19 @@ class _RoomItemBuilder:
 
     def build_item(self, order: int, duties: Sequence[Duty]) -> RoomAgendaItem:
         item = self.state.items[order]
-        before = self.room.find_pending_motion(order)
-        changes = self.room.list_pending_amendments(before) if before else []
+        pending_id = self.room.find_pending_motion(order)
+        amendment_ids = self.room.list_pending_amendments(pending_id) if pending_id else []
         notes = sorted(
             [*self.list_contribution_notes(order), *self.list_appraisal_notes(order, duties)],
             key=lambda note: note.at,
             reverse=True,
         )
-        over = [
+        finished = [
             (motion.vote.at if motion.vote else motion.moved_at, name)
             for name, motion in self.room.motions.items()
             if motion.item == order and motion.state not in states.OPEN
         ]
-        found = meeting_rules.list_action_violations(
+        violations = meeting_rules.list_action_violations(
             self.state.procedure or meeting_rules.NO_PROCEDURE, self.state, "vote", self.at, order
         )
         draft = None if item.disposition else drafts.find_undecided_draft(self.state.kind, item.about)
@@ -284,36 +284,43 @@ class _RoomItemBuilder:
                 for name in speaking_queue.order_speaking_queue(self.room, order, self.state.procedure)
                 if self.room.speeches[name].seat in self.people
             ],
-            before=self.build_motion_row(before) if before else None,
-            change=self.build_motion_row(changes[0]) if changes else None,
-            decided=[self.build_motion_row(name) for _at, name in sorted(over)],
+            pending_motion=self.build_motion_row(pending_id) if pending_id else None,
+            pending_amendment=self.build_motion_row(amendment_ids[0]) if amendment_ids else None,
+            decided=[self.build_motion_row(name) for _at, name in sorted(finished)],
             notes=notes[:MAX_NOTES_SHOWN],
             more=max(0, len(notes) - MAX_NOTES_SHOWN),
             head=meeting_rules.compute_headcount_at(
                 self.state.procedure or meeting_rules.NO_PROCEDURE, self.state, self.at, order
             ),
-            barred="".join(one.words for one in found if one.code != "quorum"),
+            barred="".join(violation.words for violation in violations if violation.code != "quorum"),
             duties=[duty for duty in duties if duty.number == item.about],
             ticked=find_option_ballots(self.room, order, item.title),
             drafted=draft.motion if draft else "",
         )
 
-    def build_motion_row(self, name: str) -> MotionRow:
-        motion = self.room.motions[name]
+    def build_motion_row(self, motion_id: str) -> MotionRow:
+        motion = self.room.motions[motion_id]
         result = vote_counts.describe_motion_result(self.state, motion)
-        doubt = vote_counts.find_vote_invalidity(self.state, motion) if motion.vote else ""
+        invalidity = vote_counts.find_vote_invalidity(self.state, motion) if motion.vote else ""
         return MotionRow(
-            name, motion, self.format_attendee(motion.mover), self.format_attendee(motion.seconder), result, doubt
+            motion_id,
+            motion,
+            self.format_attendee(motion.mover),
+            self.format_attendee(motion.seconder),
+            result,
+            invalidity,
         )
 
     def list_appraisal_notes(self, order: int, duties: Iterable[Duty]) -> Iterable[ContributionRow]:
         """Yield the appraisals already given on an item, so that nobody is asked twice."""
-        what = {str(duty.uuid): duty.what for duty in duties}
-        for one in self.room.appraisals.values():
-            if one.item == order:
-                said = _("说解决了") if one.solved else _("说没有解决")
-                side = _("%(said)s，满意 %(n)s 分：") % {"said": said, "n": one.satisfied}
-                yield ContributionRow(one.at, self.format_attendee(one.seat), what.get(one.duty, ""), side)
+        duty_texts = {str(duty.uuid): duty.what for duty in duties}
+        for appraisal in self.room.appraisals.values():
+            if appraisal.item == order:
+                verdict = _("说解决了") if appraisal.solved else _("说没有解决")
+                side = _("%(said)s，满意 %(n)s 分：") % {"said": verdict, "n": appraisal.satisfied}
+                yield ContributionRow(
+                    appraisal.at, self.format_attendee(appraisal.seat), duty_texts.get(appraisal.duty, ""), side
+                )
 
     def list_contribution_notes(self, order: int) -> Iterable[ContributionRow]:
         for speech in self.room.speeches.values():

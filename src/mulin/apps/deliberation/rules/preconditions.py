@@ -11,9 +11,9 @@ from mulin.core.meetings.rules.state import MeetingEntry, MeetingState
 from mulin.core.refusals import require
 
 
-def get_act_time(said: MeetingEntry) -> datetime:
+def get_action_time(entry: MeetingEntry) -> datetime:
     """Return when an action took place in the meeting, which may be before its entry was written."""
-    return datetime.fromisoformat(said.payload["at"])
+    return datetime.fromisoformat(entry.payload["at"])
 
 
 def require_agenda_item(meeting: MeetingState, order: int) -> None:

@@ -1,8 +1,8 @@
 """The state machine of a meeting room, over the entries that deliberation adds to the meeting's thread.
 
 Only `apply_room_entry` knows which entry may follow which. Actions call it before writing, and `mulin verify` calls
-it again for every stored entry; both must agree. Each entry carries its act's uuid (a repeat is refused)
-and the time of the act, which may precede the time of writing if a recorder was offline.
+it again for every stored entry; both must agree. Each entry carries its submission's uuid (a repeat is
+refused) and the time of the action, which may precede the time of writing if a recorder was offline.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from dataclasses import replace
 from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.rules import motions, opinions, option_ballots, speaking_queue
-from mulin.apps.deliberation.rules.preconditions import get_act_time, require_agenda_item, require_attendee_present
+from mulin.apps.deliberation.rules.preconditions import get_action_time, require_agenda_item, require_attendee_present
 from mulin.apps.deliberation.rules.state import Remark, Room
 from mulin.core.meetings import rules
 from mulin.core.meetings.rules.preconditions import is_in_session
@@ -23,24 +23,28 @@ from mulin.core.refusals import Refusal, require
 __all__ = ["LATE_EVENT_TYPES", "ROOM_EVENT_TYPES", "Room", "apply_room_entry", "compute_meeting_and_room"]
 
 
-def _apply_remark_noted(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
-    fact, at = said.payload, get_act_time(said)
-    if fact["item"]:
-        require_agenda_item(meeting, fact["item"])
-    if fact["seat"]:
-        require_attendee_present(meeting, fact["seat"], at)
-    require(fact["voice"], _("还没有写说了什么。"))
+def _apply_remark_noted(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
+    payload, at = entry.payload, get_action_time(entry)
+    if payload["item"]:
+        require_agenda_item(meeting, payload["item"])
+    if payload["seat"]:
+        require_attendee_present(meeting, payload["seat"], at)
+    require(payload["voice"], _("还没有写说了什么。"))
     return replace(
-        room, remarks={**room.remarks, fact["act"]: Remark(fact["item"], fact["voice"], at, fact["seat"], fact["text"])}
+        room,
+        remarks={
+            **room.remarks,
+            payload["act"]: Remark(payload["item"], payload["voice"], at, payload["seat"], payload["text"]),
+        },
     )
 
 
-def _apply_series_joined(room: Room, _meeting: MeetingState, said: MeetingEntry) -> Room:
+def _apply_series_joined(room: Room, _meeting: MeetingState, entry: MeetingEntry) -> Room:
     require(not room.series, _("这个会已经排在一组三会里了。"))
-    return replace(room, series=said.payload["series"])
+    return replace(room, series=entry.payload["series"])
 
 
-_STEPS: dict[str, Callable[[Room, MeetingState, MeetingEntry], Room]] = {
+_TRANSITIONS: dict[str, Callable[[Room, MeetingState, MeetingEntry], Room]] = {
     "speech_asked": speaking_queue.apply_floor_requested,
     "speech_waived": speaking_queue.apply_floor_request_withdrawn,
     "spoken": speaking_queue.apply_speech_given,
@@ -62,37 +66,39 @@ _STEPS: dict[str, Callable[[Room, MeetingState, MeetingEntry], Room]] = {
     "remark_noted": _apply_remark_noted,
     "series_joined": _apply_series_joined,
 }
-ROOM_EVENT_TYPES = frozenset(_STEPS)
-LATE_EVENT_TYPES = frozenset(
-    {"speech_asked", "spoken", "opinion_given", "remark_noted"}
-)  # may come from a device after the end
-_ANY_TIME = frozenset({"opinion_answered", "series_joined", "count_corrected", "motion_reopened", "queue_cleared"})
+ROOM_EVENT_TYPES = frozenset(_TRANSITIONS)
+# An offline device may still send these after the meeting has closed.
+LATE_EVENT_TYPES = frozenset({"speech_asked", "spoken", "opinion_given", "remark_noted"})
+# These do not need the meeting to be in session.
+_ANY_TIME_EVENT_TYPES = frozenset(
+    {"opinion_answered", "series_joined", "count_corrected", "motion_reopened", "queue_cleared"}
+)
 
 
-def apply_room_entry(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
+def apply_room_entry(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
     """Return a meeting room's state after one more room entry, refusing an entry that the rules forbid."""
-    act = said.payload["act"]
-    require(act not in room.acts, _("这一笔已经记过了。"))
-    if said.verb not in _ANY_TIME:
-        require(get_act_time(said) <= said.at, _("时间不能在将来。"))
+    action_id = entry.payload["act"]
+    require(action_id not in room.acts, _("这一笔已经记过了。"))
+    if entry.verb not in _ANY_TIME_EVENT_TYPES:
+        require(get_action_time(entry) <= entry.at, _("时间不能在将来。"))
         require(
-            is_in_session(meeting, get_act_time(said), late=said.verb in LATE_EVENT_TYPES),
+            is_in_session(meeting, get_action_time(entry), late=entry.verb in LATE_EVENT_TYPES),
             _("会没有开着，不能记这一笔。"),
         )
-    return replace(_STEPS[said.verb](room, meeting, said), acts=room.acts | {act})
+    return replace(_TRANSITIONS[entry.verb](room, meeting, entry), acts=room.acts | {action_id})
 
 
 def compute_meeting_and_room(entries: Iterable[MeetingEntry]) -> tuple[MeetingState, Room]:
     """Compute the states of a meeting and of its room from the meeting's entries."""
     meeting: MeetingState | None = None
     room = Room()
-    for said in entries:
-        if said.verb not in ROOM_EVENT_TYPES:
-            meeting = rules.apply_meeting_entry(meeting, said)
+    for entry in entries:
+        if entry.verb not in ROOM_EVENT_TYPES:
+            meeting = rules.apply_meeting_entry(meeting, entry)
         elif meeting is None:
             break
         else:
-            room = apply_room_entry(room, meeting, said)
+            room = apply_room_entry(room, meeting, entry)
     if meeting is None:
         raise Refusal(_("还没有这个会。"))
     return meeting, room

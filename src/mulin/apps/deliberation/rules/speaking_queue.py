@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.rules.preconditions import get_act_time, require_may_debate
+from mulin.apps.deliberation.rules.preconditions import get_action_time, require_may_debate
 from mulin.apps.deliberation.rules.state import Room, Speech
 from mulin.core.meetings.rules.procedure import Procedure
 from mulin.core.meetings.rules.state import MeetingEntry, MeetingState
@@ -78,13 +78,17 @@ def _require_within_speech_limit(room: Room, meeting: MeetingState, speech: Spee
     )
 
 
-def apply_floor_requested(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
+def apply_floor_requested(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
     """Add an attendee's request for the floor to the speaking queue."""
-    fact = said.payload
-    require(fact["side"] in SIDES, _("请选赞成、反对，或者问一问。"))
-    require_may_debate(meeting, fact["seat"], get_act_time(said))
+    payload = entry.payload
+    require(payload["side"] in SIDES, _("请选赞成、反对，或者问一问。"))
+    require_may_debate(meeting, payload["seat"], get_action_time(entry))
     speech = Speech(
-        fact["item"], fact["seat"], fact["side"], get_act_time(said), room.find_pending_motion(fact["item"])
+        payload["item"],
+        payload["seat"],
+        payload["side"],
+        get_action_time(entry),
+        room.find_pending_motion(payload["item"]),
     )
     require(
         all(
@@ -94,30 +98,32 @@ def apply_floor_requested(room: Room, meeting: MeetingState, said: MeetingEntry)
         _("这位已经在排队了。"),
     )
     _require_within_speech_limit(room, meeting, speech)
-    return replace(room, speeches={**room.speeches, fact["act"]: speech})
+    return replace(room, speeches={**room.speeches, payload["act"]: speech})
 
 
-def apply_speech_given(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
+def apply_speech_given(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
     """Record a speech; a speaker who was not in the queue counts as having asked at the same time."""
-    fact, at = said.payload, get_act_time(said)
-    require(fact["side"] in SIDES, _("请选赞成、反对，或者问一问。"))
-    require(0 <= fact["seconds"] <= MAX_SPEECH_SECONDS, _("说话的时间不对。"))
-    require_may_debate(meeting, fact["seat"], at)
-    name = fact["speech"] or fact["act"]
+    payload, at = entry.payload, get_action_time(entry)
+    require(payload["side"] in SIDES, _("请选赞成、反对，或者问一问。"))
+    require(0 <= payload["seconds"] <= MAX_SPEECH_SECONDS, _("说话的时间不对。"))
+    require_may_debate(meeting, payload["seat"], at)
+    name = payload["speech"] or payload["act"]
     waiting = room.speeches.get(name)
-    if fact["speech"]:
+    if payload["speech"]:
         require(waiting is not None and waiting.state == "asked", _("这位没有在排队，或者已经说过了。"))
-    speech = waiting or Speech(fact["item"], fact["seat"], fact["side"], at, room.find_pending_motion(fact["item"]))
-    require((speech.item, speech.seat) == (fact["item"], fact["seat"]), _("排队的不是这位，或者不是这个议题。"))
+    speech = waiting or Speech(
+        payload["item"], payload["seat"], payload["side"], at, room.find_pending_motion(payload["item"])
+    )
+    require((speech.item, speech.seat) == (payload["item"], payload["seat"]), _("排队的不是这位，或者不是这个议题。"))
     _require_within_speech_limit(room, meeting, speech, besides=name)
-    gist = fact["gist"]["sealed"] if fact["gist"] else ""
-    after = replace(speech, side=fact["side"], state="spoken", spoke_at=at, seconds=fact["seconds"], gist=gist)
+    gist = payload["gist"]["sealed"] if payload["gist"] else ""
+    after = replace(speech, side=payload["side"], state="spoken", spoke_at=at, seconds=payload["seconds"], gist=gist)
     return replace(room, speeches={**room.speeches, name: after})
 
 
-def apply_floor_request_withdrawn(room: Room, _meeting: MeetingState, said: MeetingEntry) -> Room:
+def apply_floor_request_withdrawn(room: Room, _meeting: MeetingState, entry: MeetingEntry) -> Room:
     """Mark a request for the floor as withdrawn."""
-    name = said.payload["speech"]
+    name = entry.payload["speech"]
     speech = room.speeches.get(name)
     require(speech is not None and speech.state == "asked", _("这位没有在排队，或者已经说过了。"))
     assert speech is not None  # noqa: S101  asked just above

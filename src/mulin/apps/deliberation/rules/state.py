@@ -8,7 +8,7 @@ from datetime import datetime
 
 from mulin.core.meetings.rules.tally import ChannelCount
 
-OPEN = frozenset({"moved", "closed"})
+OPEN = frozenset({"moved", "closed"})  # undecided motions: in debate, or debate closed and awaiting the vote
 DECIDED = frozenset({"passed", "failed"})
 VOID, STRUCK = "void", "struck"
 OptionBallot = tuple[int, ...] | str  # the numbers ticked on it; or void; or struck, because it was typed twice
@@ -35,9 +35,9 @@ class Vote:
 
     at: datetime
     counts: tuple[ChannelCount, ...]
-    entitled: int
+    entitled: int  # everybody with a vote, present or not
     present: int
-    conflicted: int
+    conflicted: int  # present, but recused from the agenda item
     procedure: str
     passed: bool
     needed: int
@@ -55,13 +55,13 @@ class Motion:
 
     item: int
     text: str
-    mover: str
+    mover: str  # the uuid of a seat (an `Attendance` row), as is `seconder`
     moved_at: datetime
     seconder: str = ""
     amends: str = ""
     state: str = "moved"  # moved | closed | passed | failed | withdrawn | void
     vote: Vote | None = None
-    earlier: tuple[tuple[Vote, str], ...] = ()  # counts that were replaced; a typing error has its reason beside it
+    earlier: tuple[tuple[Vote, str], ...] = ()  # replaced votes, each with the reason if it was a correction
     replaces: str = ""  # of an amendment: the wording it was moved against
 
 
@@ -110,7 +110,7 @@ class OptionPoll:
 
     money: int
     options: tuple[tuple[str, int], ...]
-    most: int  # ticks on a slip; 0 for any number
+    most: int  # the most ticks on one ballot; 0 for any number
     at: datetime
     voters: int
     slips: tuple[OptionBallot, ...] = ()
@@ -125,30 +125,36 @@ class OptionPoll:
 class Room:
     """The state of a meeting room: speeches, motions, opinions, remarks, appraisals and option polls."""
 
-    acts: frozenset[str] = frozenset()
+    acts: frozenset[str] = frozenset()  # the uuids of the submissions applied so far
     speeches: Mapping[str, Speech] = field(default_factory=dict)
     motions: Mapping[str, Motion] = field(default_factory=dict)
     opinions: Mapping[str, Opinion] = field(default_factory=dict)
     remarks: Mapping[str, Remark] = field(default_factory=dict)
     appraisals: Mapping[str, Appraisal] = field(default_factory=dict)
     series: str = ""
-    tickings: Mapping[int, OptionPoll] = field(default_factory=dict)  # by item
+    tickings: Mapping[int, OptionPoll] = field(default_factory=dict)  # by agenda item
 
     def find_pending_motion(self, item: int) -> str:
         """Return the uuid of an agenda item's undecided main motion, or ""."""
-        for name, motion in self.motions.items():
+        for motion_id, motion in self.motions.items():
             if motion.item == item and motion.state in OPEN and not motion.amends:
-                return name
+                return motion_id
         return ""
 
     def list_pending_amendments(self, motion: str) -> list[str]:
         """Return the uuids of a motion's amendments that await their vote."""
-        return [name for name, other in self.motions.items() if other.amends == motion and other.state in OPEN]
+        return [
+            amendment_id
+            for amendment_id, other in self.motions.items()
+            if other.amends == motion and other.state in OPEN
+        ]
 
     def list_floor_requests(self, item: int) -> list[str]:
         """Return the uuids of an agenda item's pending requests for the floor, oldest first."""
-        waiting = [name for name, speech in self.speeches.items() if speech.item == item and speech.state == "asked"]
-        return sorted(waiting, key=lambda name: (self.speeches[name].asked_at, name))
+        waiting = [
+            speech_id for speech_id, speech in self.speeches.items() if speech.item == item and speech.state == "asked"
+        ]
+        return sorted(waiting, key=lambda speech_id: (self.speeches[speech_id].asked_at, speech_id))
 
     @property
     def undecided(self) -> list[Motion]:

@@ -54,8 +54,8 @@ def get_meeting_procedure(meeting: MeetingState) -> Procedure:
 
 def has_vote_on_item(meeting: MeetingState, seat: str, item: int) -> bool:
     """Return whether an attendee may vote on an item: entitled under the procedure and not recused."""
-    held = meeting.seats[seat]
-    return has_voting_right(get_meeting_procedure(meeting), meeting, held) and item not in held.conflicts
+    attendee = meeting.seats[seat]
+    return has_voting_right(get_meeting_procedure(meeting), meeting, attendee) and item not in attendee.conflicts
 
 
 def compute_item_headcount(meeting: MeetingState, item: int, at: datetime) -> Headcount:
@@ -68,27 +68,29 @@ def count_method_participants(count: ChannelCount) -> int:
     return count.returned if count.issued is None else max(count.issued, count.returned)
 
 
-def compute_vote(meeting: MeetingState, item: int, at: datetime, counted: tuple[ChannelCount, ...]) -> Vote:
+def compute_vote(meeting: MeetingState, item: int, at: datetime, counts: tuple[ChannelCount, ...]) -> Vote:
     """Compute a vote's verdict from its counts, refusing a missing quorum or more votes than voters."""
     procedure = get_meeting_procedure(meeting)
-    lost = describe_missing_quorum(procedure, meeting, at, item)
-    if lost:
-        raise Refusal(lost)
-    head = compute_item_headcount(meeting, item, at)
-    verdict = compute_motion_verdict(procedure, MotionTally(head.entitled, head.counted, counted, meeting.area))
+    quorum_problem = describe_missing_quorum(procedure, meeting, at, item)
+    if quorum_problem:
+        raise Refusal(quorum_problem)
+    headcount = compute_item_headcount(meeting, item, at)
+    verdict = compute_motion_verdict(
+        procedure, MotionTally(headcount.entitled, headcount.counted, counts, meeting.area)
+    )
     # Issued ballots count, not only returned ones: whoever took a ballot may not also raise a hand.
-    people = sum(count_method_participants(count) for count in counted)
-    if people > head.counted:
-        facts = {"people": people, "counted": head.counted}
+    participants = sum(count_method_participants(count) for count in counts)
+    if participants > headcount.counted:
+        params = {"people": participants, "counted": headcount.counted}
         raise Refusal(
-            _("领了票的和举手的一共 %(people)s 人，多于有表决权的 %(counted)s 人：领了票的不再举手。") % facts
+            _("领了票的和举手的一共 %(people)s 人，多于有表决权的 %(counted)s 人：领了票的不再举手。") % params
         )
     return Vote(
         at=at,
-        counts=counted,
-        entitled=head.entitled,
-        present=head.present,
-        conflicted=head.conflicted,
+        counts=counts,
+        entitled=headcount.entitled,
+        present=headcount.present,
+        conflicted=headcount.conflicted,
         procedure=procedure.version,
         passed=verdict.ok,
         needed=verdict.needed,
@@ -96,36 +98,38 @@ def compute_vote(meeting: MeetingState, item: int, at: datetime, counted: tuple[
     )
 
 
-def serialize_vote_figures(made: Vote) -> dict[str, Any]:
+def serialize_vote_figures(vote: Vote) -> dict[str, Any]:
     """Return the figures of a vote that its entry stores, so that anybody can recompute them."""
-    return {name: getattr(made, name) for name in RECORDED_VOTE_FIELDS}
+    return {name: getattr(vote, name) for name in RECORDED_VOTE_FIELDS}
 
 
-def describe_verdict(meeting: MeetingState, made: Vote) -> str:
+def describe_verdict(meeting: MeetingState, vote: Vote) -> str:
     """Describe a vote's verdict in one sentence with its figures."""
     return compute_motion_verdict(
-        get_meeting_procedure(meeting), MotionTally(made.entitled, made.counted, made.counts, meeting.area)
+        get_meeting_procedure(meeting), MotionTally(vote.entitled, vote.counted, vote.counts, meeting.area)
     ).words
 
 
-def count_non_voters(made: Vote) -> int:
+def count_non_voters(vote: Vote) -> int:
     """Count the voters who were present but cast no vote."""
-    return made.counted - sum(count.returned for count in made.counts)
+    return vote.counted - sum(count.returned for count in vote.counts)
 
 
 def describe_motion_result(meeting: MeetingState, motion: Motion) -> str:
     """Describe a motion's verdict, the number who did not vote, and every earlier count that was replaced."""
-    said = [describe_verdict(meeting, motion.vote)] if motion.vote else []
-    if motion.vote and (silent := count_non_voters(motion.vote)):
-        said.append(_("另有 %(n)s 位在场，没有表决。") % {"n": silent})
-    for made, reason in motion.earlier:
-        tally = MotionTally(made.entitled, made.counted, made.counts)
-        facts = {"yes": tally.yes, "no": tally.no, "abstain": tally.abstain, "why": reason.rstrip("。")}
+    sentences = [describe_verdict(meeting, motion.vote)] if motion.vote else []
+    if motion.vote and (non_voters := count_non_voters(motion.vote)):
+        sentences.append(_("另有 %(n)s 位在场，没有表决。") % {"n": non_voters})
+    for vote, reason in motion.earlier:
+        tally = MotionTally(vote.entitled, vote.counted, vote.counts)
+        params = {"yes": tally.yes, "no": tally.no, "abstain": tally.abstain, "why": reason.rstrip("。")}
         if reason:
-            said.append(_("原来记成赞成 %(yes)s，反对 %(no)s，弃权 %(abstain)s，已更正：%(why)s。") % facts)
+            sentences.append(_("原来记成赞成 %(yes)s，反对 %(no)s，弃权 %(abstain)s，已更正：%(why)s。") % params)
         else:
-            said.append(_("前一次点票（赞成 %(yes)s，反对 %(no)s，弃权 %(abstain)s）因在场人数不对，不算。") % facts)
-    return " ".join(said)
+            sentences.append(
+                _("前一次点票（赞成 %(yes)s，反对 %(no)s，弃权 %(abstain)s）因在场人数不对，不算。") % params
+            )
+    return " ".join(sentences)
 
 
 def find_vote_invalidity(meeting: MeetingState, motion: Motion) -> str:
@@ -137,9 +141,9 @@ def find_vote_invalidity(meeting: MeetingState, motion: Motion) -> str:
     if motion.vote is None:
         return ""
     try:
-        again = compute_vote(meeting, motion.item, motion.vote.at, motion.vote.counts)
+        recomputed = compute_vote(meeting, motion.item, motion.vote.at, motion.vote.counts)
     except Refusal as refusal:
         return str(refusal)
-    if again.passed != motion.vote.passed:
+    if recomputed.passed != motion.vote.passed:
         return _("照后来补记的到会情况重算，结果变了。")
     return ""
