@@ -62,9 +62,9 @@ def test_nobody_said_it_tomorrow_and_the_unit_itself_is_not_asked(world: World) 
     number = asked(world)
     with pytest.raises(Refusal, match="将来"):
         unit_actions.accept_matter(
-            number=number, by=world.worker, now=later(hours=2), told=RelayedAnswer("duty", later(hours=30))
+            number=number, by=world.worker, now=later(hours=2), relayed=RelayedAnswer("duty", later(hours=30))
         )
     unit_actions.accept_matter(
-        number=number, by=world.unit, now=later(hours=2), told=RelayedAnswer("duty", later(hours=1))
+        number=number, by=world.unit, now=later(hours=2), relayed=RelayedAnswer("duty", later(hours=1))
     )
     assert "relayed" not in json.loads(Entry.objects.get(verb="accepted").payload)

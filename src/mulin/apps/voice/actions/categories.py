@@ -39,13 +39,13 @@ def recategorise_matter(*, number: str, category: str, reason: str, by: Viewer, 
         raise Refusal(_("请选一个类别。"))
     if not reason.strip():
         raise Refusal(_("请写明为什么改类别。"))
-    with matter_transaction(number, "matter.open", by=by, now=now) as transition:
-        was = transition.state.category
-        transition.apply_entry("recategorised", {"category": category, "was": was, "reason": reason.strip()})
+    with matter_transaction(number, "matter.open", by=by, now=now) as locked:
+        was = locked.state.category
+        locked.apply_entry("recategorised", {"category": category, "was": was, "reason": reason.strip()})
         Decision.objects.create(
-            matter=transition.matter, kind=Decision.Kind.CORRECTED, category=category, was=was, by=by.ref, at=now
+            matter=locked.matter, kind=Decision.Kind.CORRECTED, category=category, was=was, by=by.ref, at=now
         )
-        return transition.save_and_notify()
+        return locked.save_and_notify()
 
 
 def set_category(

@@ -55,9 +55,9 @@ def get_response_class_on(code: str, day: date) -> ResponseClass:
     return row
 
 
-def get_matter_response_class(transition: MatterTransaction) -> ResponseClass:
+def get_matter_response_class(locked: MatterTransaction) -> ResponseClass:
     """Return the version of the response class under which a matter was opened."""
-    return ResponseClass.objects.get(code=transition.state.klass, starts_on=transition.state.klass_from)
+    return ResponseClass.objects.get(code=locked.state.klass, starts_on=locked.state.klass_from)
 
 
 def _find_working_calendar(row: ResponseClass) -> WorkingCalendar | None:
@@ -70,12 +70,12 @@ def compute_response_deadline(row: ResponseClass, start: datetime) -> datetime:
     return deadlines.add_time_allowance(start, allowance, _find_working_calendar(row) or deadlines.WEEKDAYS)
 
 
-def compute_deadline_with_older_voice(transition: MatterTransaction, recorded_at: datetime) -> str:
+def compute_deadline_with_older_voice(locked: MatterTransaction, recorded_at: datetime) -> str:
     """Return a matter's deadline in ISO form after an older voice joins it, or "" if the deadline is unaffected."""
-    state, due = transition.state, transition.state.own_due
+    state, due = locked.state, locked.state.own_due
     if due is None or state.phase not in UNANSWERED or state.round > 1 or recorded_at >= state.clock_start:
         return ""
-    row = get_matter_response_class(transition)
+    row = get_matter_response_class(locked)
     end = deadlines.shift_deadline_to_new_start(
         due, was=compute_response_deadline(row, state.clock_start), now=compute_response_deadline(row, recorded_at)
     )
@@ -86,41 +86,41 @@ def pause_matter_clock(*, number: str, reason: str, until: date, text: str, by: 
     """Pause a matter's clock until a date, for a listed reason; the reason, date and actor are public."""
     if reason not in PAUSE_REASONS:
         raise Refusal(_("挂起只能用列出的理由。"))
-    with matter_transaction(number, "matter.open", by=by, now=now) as transition:
-        if by.groups & {transition.state.holder, *(one.owner for one in transition.state.open_promises)}:
+    with matter_transaction(number, "matter.open", by=by, now=now) as locked:
+        if by.groups & {locked.state.holder, *(one.owner for one in locked.state.open_promises)}:
             raise Refusal(_("承办单位不能自己挂起，请社区的同事来办。"))
         fact: dict[str, Any] = {"reason": reason, "until": clean_due_date(until, now), "text": text.strip()}
-        if transition.state.own_due is not None:
-            working = _find_working_calendar(get_matter_response_class(transition))
+        if locked.state.own_due is not None:
+            working = _find_working_calendar(get_matter_response_class(locked))
             fact["due"] = deadlines.extend_deadline_for_pause(
-                transition.state.own_due, at=now, until=until, working=working
+                locked.state.own_due, at=now, until=until, working=working
             ).isoformat()
-            if transition.state.open_promises:
+            if locked.state.open_promises:
                 fact["days"] = {
                     promise.id: deadlines.to_deadline_day(
                         deadlines.extend_deadline_for_pause(
                             end_of_day(promise.due), at=now, until=until, working=working
                         )
                     ).isoformat()
-                    for promise in transition.state.open_promises
+                    for promise in locked.state.open_promises
                 }
-        transition.apply_entry("paused", fact)
-        save_commitment_dates(transition.matter, transition.state)
-        return transition.save_and_notify()
+        locked.apply_entry("paused", fact)
+        save_commitment_dates(locked.matter, locked.state)
+        return locked.save_and_notify()
 
 
 def resume_matter_clock(*, number: str, by: Viewer, now: datetime) -> Matter:
     """Resume the paused clock of a matter."""
-    with matter_transaction(number, "matter.open", by=by, now=now) as transition:
-        _apply_resume(transition, now)
-        return transition.save_and_notify()
+    with matter_transaction(number, "matter.open", by=by, now=now) as locked:
+        _apply_resume(locked, now)
+        return locked.save_and_notify()
 
 
-def _apply_resume(transition: MatterTransaction, now: datetime) -> None:
-    state = transition.state
+def _apply_resume(locked: MatterTransaction, now: datetime) -> None:
+    state = locked.state
     fact: dict[str, Any] = {"due": ""}
     if state.paused_at is not None and state.paused_until is not None and now < end_of_day(state.paused_until):
-        working = _find_working_calendar(get_matter_response_class(transition))
+        working = _find_working_calendar(get_matter_response_class(locked))
         back = partial(deadlines.compute_resumed_deadline, paused_at=state.paused_at, at=now, working=working)
         if state.unpaused_due is not None:
             fact["due"] = back(state.unpaused_due).isoformat()
@@ -133,8 +133,8 @@ def _apply_resume(transition: MatterTransaction, now: datetime) -> None:
                     if promise.unpaused
                 },
             )
-    transition.apply_entry("resumed", fact)
-    save_commitment_dates(transition.matter, transition.state)
+    locked.apply_entry("resumed", fact)
+    save_commitment_dates(locked.matter, locked.state)
 
 
 def _list_overdue_matters(now: datetime) -> QuerySet[Matter, tuple[str, str, date, datetime | None, int]]:
@@ -148,10 +148,10 @@ def resume_expired_pauses(*, now: datetime) -> int:
     over = Matter.objects.filter(paused_until__lt=to_local_date(now), phase__in=[*LIVE])
     for number in over.order_by("pk").values_list("thread__number", flat=True):
         with write_to_register(by=SYSTEM, now=now) as writer:
-            transition = lock_matter(writer, number)
-            if transition.state.paused_until is not None and end_of_day(transition.state.paused_until) <= now:
-                _apply_resume(transition, now)
-                transition.save_and_notify()
+            locked = lock_matter(writer, number)
+            if locked.state.paused_until is not None and end_of_day(locked.state.paused_until) <= now:
+                _apply_resume(locked, now)
+                locked.save_and_notify()
                 ended += 1
     return ended
 
@@ -189,27 +189,27 @@ def _record_missed_commitments(now: datetime) -> None:
     """Make the missed commitment the deadline of each matter that has one."""
     for number in _list_missed_commitment_matters(now, to_local_date(now)):
         with write_to_register(by=SYSTEM, now=now) as writer:
-            transition = lock_matter(writer, number)
-            transition.apply_entry("missed", {**NEAREST}, on_behalf_of="")
-            transition.save_and_notify()
+            locked = lock_matter(writer, number)
+            locked.apply_entry("missed", {**NEAREST}, on_behalf_of="")
+            locked.save_and_notify()
 
 
 def _get_escalation_hours(row: ResponseClass) -> tuple[int, ...]:
     return (row.tell_community, row.tell_office, row.tell_leaders)
 
 
-def _escalate_one_step(transition: MatterTransaction, now: datetime) -> int:
-    state, matter = transition.state, transition.matter
+def _escalate_one_step(locked: MatterTransaction, now: datetime) -> int:
+    state, matter = locked.state, locked.matter
     # Checked again under the lock: the caller chose the matter from an unlocked query.
     if state.phase not in LIVE or not deadlines.is_escalation_due(
-        state.due, state.told, _get_escalation_hours(get_matter_response_class(transition)), now=now
+        state.due, state.told, _get_escalation_hours(get_matter_response_class(locked)), now=now
     ):
         return 0
     step = state.told + 1
     to = get_community_committee(matter.place_path) if step == deadlines.COMMUNITY else get_subdistrict_office()
     name = to.name + (deadlines.LEADERS_SUFFIX if step == deadlines.LEADERS else "")
     fact = {"step": step, "to": str(to.uuid), "to_name": name, "due": state.due.isoformat() if state.due else ""}
-    transition.apply_entry("late_told", fact, on_behalf_of="")
-    transition.save_and_notify()
+    locked.apply_entry("late_told", fact, on_behalf_of="")
+    locked.save_and_notify()
     publish_event(MatterLate(matter.thread.number, step, str(to.uuid), now))
     return 1

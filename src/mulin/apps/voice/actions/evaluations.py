@@ -41,25 +41,25 @@ from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal, require
 
 
-def forbid_evaluation_by_answer_recorder(ref: str, transition: MatterTransaction) -> None:
+def forbid_evaluation_by_answer_recorder(actor_ref: str, locked: MatterTransaction) -> None:
     """Refuse to let the worker who recorded a unit's answer also record its evaluation."""
-    if ref in transition.state.writers:
+    if actor_ref in locked.state.writers:
         raise Refusal(_("这个事项的签收、承诺或办结是您替单位记的，回访请换一位同事来登记。"))
 
 
-def _require_may_evaluate(by: Viewer, voice: Voice, transition: MatterTransaction, how: str) -> None:
-    if by.groups & transition.state.owners:
+def _require_may_evaluate(by: Viewer, voice: Voice, locked: MatterTransaction, how: str) -> None:
+    if by.groups & locked.state.owners:
         raise Refusal(_("办这件事的单位不能评，也不能替人记评议。"))
-    if is_speaker_in_responsible_unit(voice, transition.matter, transition.state):
+    if is_speaker_in_responsible_unit(voice, locked.matter, locked.state):
         raise Refusal(_("反映人在办这件事的单位做事，不参加评议。"))
-    forbid_evaluation_by_answer_recorder(by.ref, transition)
-    if is_viewer_in_responsible_unit(by, transition.matter, transition.state):
+    forbid_evaluation_by_answer_recorder(by.ref, locked)
+    if is_viewer_in_responsible_unit(by, locked.matter, locked.state):
         raise Refusal(_("办这件事的单位不能评，也不能替人记评议。"))
-    own = gate.has_permission(by, "own", voice)
+    is_own_voice = gate.has_permission(by, "own", voice)
     if how in {Evaluation.How.SLIP, Evaluation.How.CARD}:
-        if not own:
+        if not is_own_voice:
             raise Http404
-        if how == Evaluation.How.SLIP and claims_registered_speaker_identity(voice, transition.matter):
+        if how == Evaluation.How.SLIP and claims_registered_speaker_identity(voice, locked.matter):
             raise Refusal(_("这位反映人还用邻里卡或在窗口说过这件事。请用邻里卡登录，或者凭那一张回执来评。"))
     elif not gate.has_permission(by, "voice.judge", voice):
         raise Http404
@@ -68,23 +68,27 @@ def _require_may_evaluate(by: Viewer, voice: Voice, transition: MatterTransactio
         raise Refusal(_("当初记录的人不能登记回访，请换一位同事打电话。"))
 
 
-def _check_lateness(transition: MatterTransaction, voice: str, how: str, filled_on: date | None) -> dict[str, object]:
+def _check_lateness(
+    locked: MatterTransaction, voice_number: str, how: str, filled_on: date | None
+) -> dict[str, object]:
     """Return the payload that lets an evaluation count after the window; empty while that is open."""
-    now = transition.writer.now
-    own = map_own_deadlines(transition.matter).get(voice) if is_window_over(transition.matter, now=now) else None
-    if own is None:
+    now = locked.writer.now
+    own_deadline = (
+        map_own_deadlines(locked.matter).get(voice_number) if is_window_over(locked.matter, now=now) else None
+    )
+    if own_deadline is None:
         return {}
-    if now < own.ends:
+    if now < own_deadline.ends:
         return {"told_late": True}
     if how != Evaluation.How.PAPER:
         return {}
-    last = deadlines.to_deadline_day(own.ends)
-    said = {"day": language.format_short_date(last), "n": PAPER_DAYS}
-    in_time = (filled_on or last) <= last and (to_local_date(now) - last).days <= PAPER_DAYS
+    last_day = deadlines.to_deadline_day(own_deadline.ends)
+    params = {"day": language.format_short_date(last_day), "n": PAPER_DAYS}
+    in_time = (filled_on or last_day) <= last_day and (to_local_date(now) - last_day).days <= PAPER_DAYS
     require(
-        in_time, _("评议到%(day)s为止，那以前填好的表在 %(n)s 天内可以补录。没有解决的，请登记“又出问题了”。") % said
+        in_time, _("评议到%(day)s为止，那以前填好的表在 %(n)s 天内可以补录。没有解决的，请登记“又出问题了”。") % params
     )
-    return {"filled_on": (filled_on or last).isoformat()}
+    return {"filled_on": (filled_on or last_day).isoformat()}
 
 
 def record_evaluation(
@@ -105,30 +109,31 @@ def record_evaluation(
 ) -> Matter:
     """Record a speaker's evaluation: whether heard, whether solved, and how satisfied.
 
-    The speaker submits it with a receipt or card, or somebody records it who is neither in the unit nor the
-    voice's recorder. `for_unit` means the speaker was told beforehand that the unit reads the comment. After the
-    window, the result is recomputed for a speaker whose own time is not over, or whose paper form was
-    `filled_on` a day within it.
+    `voice` is the voice's number and `how` an `Evaluation.How`: the speaker submits it with a receipt or card, or
+    a worker records it who is neither in the unit nor the voice's recorder. `for_unit` means the speaker was told
+    beforehand that the unit reads the comment. An evaluation after the window still counts, and the outcome is
+    recomputed, if the speaker's own deadline has not passed or a paper form was `filled_on` a day within it.
     """
     if not 1 <= satisfied <= 5:
         raise Refusal(_("满意程度请选 1 到 5。"))
-    aloud = recordings.check_recording(recording)
-    added = clean_limited_text(comment) or (RECORDING_PLACEHOLDER if aloud else "")
-    with _voice_matter_transaction(voice, by=by, now=now, key=key) as transition:
-        row, number = lock_voice(voice), transition.thread.number
-        if transition.is_replay:
+    checked_recording = recordings.check_recording(recording)
+    comment_text = clean_limited_text(comment) or (RECORDING_PLACEHOLDER if checked_recording else "")
+    with _voice_matter_transaction(voice, by=by, now=now, key=key) as locked:
+        voice_row, matter_number = lock_voice(voice), locked.thread.number
+        if locked.is_replay:
             # Not `_require_may_evaluate`: the first submission may have changed what that looks at.
-            if not (gate.has_permission(by, "own", row) or gate.has_permission(by, "voice.judge", row)):
+            if not (gate.has_permission(by, "own", voice_row) or gate.has_permission(by, "voice.judge", voice_row)):
                 raise Http404
-            return transition.matter
-        require_active_voice(row)
-        _require_may_evaluate(by, row, transition, how)
-        late = _check_lateness(transition, voice, how, filled_on)
-        sealed, comment_ref = store_sealed_text(added) if added else (None, None)
-        seen = how not in {Evaluation.How.SLIP, Evaluation.How.CARD}  # somebody has spoken with her
-        speaker_marks.update_speaker_marks(transition, judge=[voice] if seen else ())
-        helped = seen and row.speaker is not None
-        transition.apply_entry(
+            return locked.matter
+        require_active_voice(voice_row)
+        _require_may_evaluate(by, voice_row, locked, how)
+        late_payload = _check_lateness(locked, voice, how, filled_on)
+        sealed, comment_ref = store_sealed_text(comment_text) if comment_text else (None, None)
+        via_worker = how not in {Evaluation.How.SLIP, Evaluation.How.CARD}
+        # A worker who records the evaluation has spoken with the speaker, which verifies a mere follower.
+        speaker_marks.update_speaker_marks(locked, judge=[voice] if via_worker else ())
+        on_behalf = via_worker and voice_row.speaker is not None
+        locked.apply_entry(
             "judged",
             {
                 "voice": voice,
@@ -137,16 +142,16 @@ def record_evaluation(
                 "satisfied": satisfied,
                 "how": how,
                 "comment": comment_ref,
-                **late,
-                **store_resident_photos(row.thread, photos, role="judged", now=now),
-                **recordings.build_recording_payload(aloud),
+                **late_payload,
+                **store_resident_photos(voice_row.thread, photos, role="judged", now=now),
+                **recordings.build_recording_payload(checked_recording),
             },
-            on_behalf_of=str(row.speaker.uuid) if helped and row.speaker else "",
+            on_behalf_of=str(voice_row.speaker.uuid) if on_behalf and voice_row.speaker else "",
         )
         Evaluation.objects.create(
-            matter=transition.matter,
-            voice=row,
-            round=transition.state.round,
+            matter=locked.matter,
+            voice=voice_row,
+            round=locked.state.round,
             heard=heard,
             solved=solved,
             satisfied=satisfied,
@@ -156,80 +161,80 @@ def record_evaluation(
             by=by.ref,
             at=now,
         )
-        cancel_notifications_about(number=voice, about=number, now=now)  # the last of it asks her to judge
-        if late:
-            notifying.withdraw_kept_say(transition.matter, transition.state, voice, now)
-        recompute_matter_outcome(transition)
-        transition.store_result(number)
-        matter = transition.save_and_notify()
+        cancel_notifications_about(number=voice, about=matter_number, now=now)  # they ask for this evaluation
+        if late_payload:
+            notifying.withdraw_kept_say(locked.matter, locked.state, voice, now)
+        recompute_matter_outcome(locked)
+        locked.store_result(matter_number)
+        matter = locked.save_and_notify()
         # Stored last: a rollback after a refusal would leave the file behind.
-        recordings.store_recording(row.thread, aloud, role=EVALUATION_RECORDING, now=now)
+        recordings.store_recording(voice_row.thread, checked_recording, role=EVALUATION_RECORDING, now=now)
         return matter
 
 
-def _get_linked_matter_number(voice: str) -> str:
-    linked = Matter.objects.filter(links__voice__thread__number=voice, links__undone_at__isnull=True)
-    found = linked.order_by("pk").values_list("thread__number", flat=True).first()
-    if found is None:
+def _get_linked_matter_number(voice_number: str) -> str:
+    linked = Matter.objects.filter(links__voice__thread__number=voice_number, links__undone_at__isnull=True)
+    number = linked.order_by("pk").values_list("thread__number", flat=True).first()
+    if number is None:
         raise Refusal(_("这条民声还没有立成事项，现在没有可评的。"))
-    return found
+    return number
 
 
 def _voice_matter_transaction(
-    voice: str, *, by: Viewer, now: datetime, key: str
+    voice_number: str, *, by: Viewer, now: datetime, key: str
 ) -> AbstractContextManager[MatterTransaction]:
     """Lock the matter that a voice belongs to; the caller checks the permission, which is on the voice."""
     return action_transaction(
-        lambda writer: lock_matter(writer, _get_linked_matter_number(voice)), None, by=by, now=now, key=key
+        lambda writer: lock_matter(writer, _get_linked_matter_number(voice_number)), None, by=by, now=now, key=key
     )
 
 
-def _close_or_reopen(transition: MatterTransaction, *, window_over: bool) -> None:
+def _close_or_reopen(locked: MatterTransaction, *, window_over: bool) -> None:
     """Close or reopen a matter once its speakers' evaluations, or the end of the window, have decided."""
-    state, now = transition.state, transition.writer.now
-    judged = {voice: judgement.solved for voice, judgement in state.counted.items()}
-    said = compute_verdict(state.speakers, judged, window_over=window_over)
-    if said is None:
+    state, now = locked.state, locked.writer.now
+    solved_by_speaker = {voice: evaluation.solved for voice, evaluation in state.counted.items()}
+    verdict = compute_verdict(state.speakers, solved_by_speaker, window_over=window_over)
+    if verdict is None:
         return
-    number = transition.matter.thread.number
-    if said is Verdict.NOT_SOLVED:
-        _reopen_one_level_up(transition)
+    number = locked.matter.thread.number
+    if verdict is Verdict.NOT_SOLVED:
+        _reopen_one_level_up(locked)
         return
     explained = state.phase is Phase.EXPLAINED
-    outcome = Outcome.EXPLAINED if explained else Outcome.SOLVED if said is Verdict.SOLVED else Outcome.UNJUDGED
-    share = [sum(judged.values()), len(judged), len(state.speakers)]
-    transition.apply_entry("settled", {"outcome": str(outcome), "share": share}, on_behalf_of="")
+    outcome = Outcome.EXPLAINED if explained else Outcome.SOLVED if verdict is Verdict.SOLVED else Outcome.UNJUDGED
+    share = [sum(solved_by_speaker.values()), len(solved_by_speaker), len(state.speakers)]
+    locked.apply_entry("settled", {"outcome": str(outcome), "share": share}, on_behalf_of="")
     publish_event(MatterClosed(number, str(outcome), now))
 
 
-def recompute_matter_outcome(transition: MatterTransaction) -> None:
+def recompute_matter_outcome(locked: MatterTransaction) -> None:
     """Recompute a matter's outcome after an evaluation arrives or voices that had evaluated leave."""
-    state = transition.state
+    state = locked.state
     if state.phase in JUDGING:
-        _close_or_reopen(transition, window_over=False)
+        _close_or_reopen(locked, window_over=False)
         return
     if state.phase is not Phase.CLOSED:
         return
-    judged = {voice: judgement.solved for voice, judgement in state.counted.items()}
-    said = compute_verdict(state.speakers, judged, window_over=True)
-    if said is Verdict.NOT_SOLVED:
-        _reopen_one_level_up(transition)
+    solved_by_speaker = {voice: evaluation.solved for voice, evaluation in state.counted.items()}
+    verdict = compute_verdict(state.speakers, solved_by_speaker, window_over=True)
+    if verdict is Verdict.NOT_SOLVED:
+        _reopen_one_level_up(locked)
         return
     explained = state.outcome is Outcome.EXPLAINED
-    outcome = Outcome.EXPLAINED if explained else Outcome.SOLVED if said is Verdict.SOLVED else Outcome.UNJUDGED
-    share = [sum(judged.values()), len(judged), len(state.speakers)]
-    transition.apply_entry("recounted", {"outcome": str(outcome), "share": share}, on_behalf_of="")
+    outcome = Outcome.EXPLAINED if explained else Outcome.SOLVED if verdict is Verdict.SOLVED else Outcome.UNJUDGED
+    share = [sum(solved_by_speaker.values()), len(solved_by_speaker), len(state.speakers)]
+    locked.apply_entry("recounted", {"outcome": str(outcome), "share": share}, on_behalf_of="")
 
 
-def _reopen_one_level_up(transition: MatterTransaction) -> None:
+def _reopen_one_level_up(locked: MatterTransaction) -> None:
     """Reopen a matter one escalation level higher; at the top level, request a meeting."""
-    now, matter = transition.writer.now, transition.matter
+    now, matter = locked.writer.now, locked.matter
     number = matter.thread.number
-    level = min(max(transition.state.level, matter.holder.level) + 1, MEETING_LEVEL)
+    level = min(max(locked.state.level, matter.holder.level) + 1, MEETING_LEVEL)
     holder = get_community_committee(matter.place_path) if level == 1 else get_subdistrict_office()
-    due = compute_response_deadline(get_matter_response_class(transition), now)
-    judged = transition.state.counted
-    transition.apply_entry(
+    due = compute_response_deadline(get_matter_response_class(locked), now)
+    evaluations = locked.state.counted
+    locked.apply_entry(
         "reopened",
         {
             "level": level,
@@ -237,9 +242,9 @@ def _reopen_one_level_up(transition: MatterTransaction) -> None:
             "holder_name": holder.name,
             "due": due.isoformat(),
             "share": [
-                sum(judgement.solved for judgement in judged.values()),
-                len(judged),
-                len(transition.state.speakers),
+                sum(evaluation.solved for evaluation in evaluations.values()),
+                len(evaluations),
+                len(locked.state.speakers),
             ],
         },
         on_behalf_of="",
@@ -264,57 +269,57 @@ def reopen_closed_matter(
 
     `for_unit` means the speaker was told beforehand that the unit reads the text.
     """
-    aloud = recordings.check_recording(recording)
-    said = clean_limited_text(text) or (RECORDING_PLACEHOLDER if aloud else "")
-    if not said:
+    checked_recording = recordings.check_recording(recording)
+    clean_text = clean_limited_text(text) or (RECORDING_PLACEHOLDER if checked_recording else "")
+    if not clean_text:
         raise Refusal(_("请说一句现在是什么样。"))
-    with _voice_matter_transaction(voice, by=by, now=now, key=key) as transition:
-        row, number = lock_voice(voice), transition.thread.number
-        if not (gate.has_permission(by, "own", row) or gate.has_permission(by, "voice.record", row)):
+    with _voice_matter_transaction(voice, by=by, now=now, key=key) as locked:
+        voice_row, matter_number = lock_voice(voice), locked.thread.number
+        if not (gate.has_permission(by, "own", voice_row) or gate.has_permission(by, "voice.record", voice_row)):
             raise Http404
-        if transition.is_replay:
-            return transition.matter
-        require_active_voice(row)
-        if voice in transition.state.following:
+        if locked.is_replay:
+            return locked.matter
+        require_active_voice(voice_row)
+        if voice in locked.state.following:
             raise Refusal(_("这条民声只跟着看，不能重新打开这件事。请当作新的事再说一次。"))
-        closed = transition.state.closed_at
-        if transition.state.phase is not Phase.CLOSED or closed is None:
+        closed_at = locked.state.closed_at
+        if locked.state.phase is not Phase.CLOSED or closed_at is None:
             raise Refusal(_("这件事还在办，或者正在请大家评。"))
-        if now - closed > timedelta(days=RECURRENCE_DAYS):
+        if now - closed_at > timedelta(days=RECURRENCE_DAYS):
             raise Refusal(_("这件事了结已经超过 %(days)s 天，请当作新的事再说一次。") % {"days": RECURRENCE_DAYS})
-        sealed, text_ref = store_sealed_text(said)
-        sent = {
-            **store_resident_photos(row.thread, photos, role="added", now=now),
-            **recordings.build_recording_payload(aloud),
+        sealed, text_ref = store_sealed_text(clean_text)
+        attachments = {
+            **store_resident_photos(voice_row.thread, photos, role="added", now=now),
+            **recordings.build_recording_payload(checked_recording),
         }
-        facts = {"voice": voice, "text": text_ref, **sent}
-        Correction.objects.create(voice=row, words=sealed, at=now, by=by.ref, again=True, for_unit=for_unit)
-        search_index.refresh_search_index(search.VOICE, [row.pk])
-        transition.writer.add_entry(
-            transition.matter.thread, "said_again", facts, on_behalf_of=get_represented_speaker(by, row)
+        payload = {"voice": voice, "text": text_ref, **attachments}
+        Correction.objects.create(voice=voice_row, words=sealed, at=now, by=by.ref, again=True, for_unit=for_unit)
+        search_index.refresh_search_index(search.VOICE, [voice_row.pk])
+        locked.writer.add_entry(
+            locked.matter.thread, "said_again", payload, on_behalf_of=get_represented_speaker(by, voice_row)
         )
-        _reopen_one_level_up(transition)
-        transition.store_result(number)
-        matter = transition.save_and_notify()
-        recordings.store_recording(row.thread, aloud, role=ADDITION_RECORDING, now=now)
+        _reopen_one_level_up(locked)
+        locked.store_result(matter_number)
+        matter = locked.save_and_notify()
+        recordings.store_recording(voice_row.thread, checked_recording, role=ADDITION_RECORDING, now=now)
         return matter
 
 
 def close_evaluation_windows(*, now: datetime) -> int:
     """Conclude each matter whose evaluation window is over; return how many. Runs every minute; safe to repeat."""
-    closed = 0
-    over = Matter.objects.filter(phase__in=[Phase.DONE, Phase.EXPLAINED], window_ends__lte=now)
-    for number in over.order_by("pk").values_list("thread__number", flat=True):
+    count = 0
+    expired = Matter.objects.filter(phase__in=[Phase.DONE, Phase.EXPLAINED], window_ends__lte=now)
+    for number in expired.order_by("pk").values_list("thread__number", flat=True):
         with write_to_register(by=SYSTEM, now=now) as writer:
-            transition = lock_matter(writer, number)
-            ended = transition.state.window_ends
+            locked = lock_matter(writer, number)
+            window_ends = locked.state.window_ends
             # Checked again under the lock: an evaluation may have decided the matter since the query.
-            if transition.state.phase in {Phase.DONE, Phase.EXPLAINED} and ended is not None and ended <= now:
-                _close_or_reopen(transition, window_over=True)
-                if transition.save_and_notify().phase == Phase.CLOSED:
-                    notifying.notify_of_kept_say(transition.matter, transition.state, now)
-                closed += 1
-    return closed
+            if locked.state.phase in {Phase.DONE, Phase.EXPLAINED} and window_ends is not None and window_ends <= now:
+                _close_or_reopen(locked, window_over=True)
+                if locked.save_and_notify().phase == Phase.CLOSED:
+                    notifying.notify_of_kept_say(locked.matter, locked.state, now)
+                count += 1
+    return count
 
 
 def record_call_attempt(
@@ -335,8 +340,10 @@ def record_call_attempt(
             raise Refusal(_("这件事现在不等人评，不用再打。"))
         if again_at and not declined:
             require(again_at > now, _("再打的时间已经过了，请写以后的时间。"))
-            if (last := link.matter.window_ends) and again_at >= last:
-                raise Refusal(_("过了 %(day)s 就不能再评了，请约在这以前。") % {"day": language.format_deadline(last)})
+            if (window_ends := link.matter.window_ends) and again_at >= window_ends:
+                raise Refusal(
+                    _("过了 %(day)s 就不能再评了，请约在这以前。") % {"day": language.format_deadline(window_ends)}
+                )
         link.tries = (link.tries or 0) + 1 if link.rung_round == link.matter.round else 1
         link.rung_round, link.rung_at = link.matter.round, now
         link.ring_at, link.declined_at = (None, now) if declined else (again_at, None)

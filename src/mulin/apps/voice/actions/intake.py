@@ -47,8 +47,8 @@ from mulin.core.records.sealed_texts import erase_sealed_text, store_sealed_text
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal
 
-FIRST_RESPONSE_TIME = timedelta(hours=24)  # a worker turns to a new voice within a day; local default
-MAX_VOICE_AGE = timedelta(days=365 * 60)  # nobody remembers further back; a year typed wrong is caught
+FIRST_RESPONSE_TIME = timedelta(hours=24)  # a worker responds to a new voice within a day; local default
+MAX_VOICE_AGE = timedelta(days=365 * 60)  # catches a mistyped year
 
 
 @dataclass(frozen=True)
@@ -139,42 +139,45 @@ def record_voice(
 ) -> Receipt:
     """Record a new voice under a new register number and, with `with_slip`, issue its receipt secret.
 
-    The clock starts now; when it was heard is kept beside it. A hotline's earlier deadline ends it sooner.
-    The same `key` records once and gives the same slip. With a `recording`, the words may be empty.
-    So they may with `name_file`, which makes the text from the number for a file that is still to come.
+    The response time runs from `now`, not from `heard_at`; an earlier `ticket_due_at` of a hotline shortens it.
+    Repeating a `key` records nothing and returns the same receipt. `words` may be empty if there is a `recording`,
+    or a `name_file` function that makes a placeholder text from the number for a file that will arrive later.
 
     Raises
     ------
     BadFile
-        A photo cannot be kept.
+        A photo is invalid.
     BadSound
-        The recording cannot be kept.
+        The recording is invalid.
     """
-    aloud = recordings.check_recording(recording)
-    text, heard = (
+    checked_recording = recordings.check_recording(recording)
+    text, heard_time = (
         (clean_limited_text(words), clean_heard_time(heard_at, now))
-        if aloud or name_file
+        if checked_recording or name_file
         else clean_voice_text_and_time(words, heard_at, now)
     )
     words_public = words_public and bool(text)
-    spot = (ProblemLocation(where) if isinstance(where, str) else where).to_voice_fields()
+    location_fields = (ProblemLocation(where) if isinstance(where, str) else where).to_voice_fields()
     due = min(now + FIRST_RESPONSE_TIME, ticket_due_at or now + FIRST_RESPONSE_TIME)
     if confidential:
-        hers = speaker.person
-        speaker = Speaker(name=hers.name, phone=speaker.phone or hers.phone) if hers else replace(speaker, home="")
+        # A confidential voice is not linked to the person's record or home, and its text does not name the caller.
+        person = speaker.person
+        speaker = (
+            Speaker(name=person.name, phone=speaker.phone or person.phone) if person else replace(speaker, home="")
+        )
         text = redact_caller_details(text, *speaker.get_contact_for_voice())
-        place, words_public, spot["for_unit"] = find_community_of_path(place.path) or place, False, False
+        place, words_public, location_fields["for_unit"] = find_community_of_path(place.path) or place, False, False
     name, telephone = speaker.get_contact_for_voice()
     if words_public:
         require_guardian_consent(speaker.person, now)
     person_ref = str(speaker.person.uuid) if speaker.person else ""
-    helped = bool(by.grants) and by.person != person_ref
-    with write_to_register(by=by, now=now, on_behalf_of=person_ref if helped else "") as writer:
-        earlier = idempotency.claim_form_token(key, now=now)
-        if earlier is not None:
-            voice = Voice.objects.select_related("thread", "place", "words").get(thread__number=earlier)
+    on_behalf = bool(by.grants) and by.person != person_ref
+    with write_to_register(by=by, now=now, on_behalf_of=person_ref if on_behalf else "") as writer:
+        earlier_number = idempotency.claim_form_token(key, now=now)
+        if earlier_number is not None:
+            voice = Voice.objects.select_related("thread", "place", "words").get(thread__number=earlier_number)
             # The secret is derived from the form token, so a repeated submission gets the same receipt.
-            return Receipt(voice, receipts.derive_receipt_secret(earlier, key) if with_slip else "")
+            return Receipt(voice, receipts.derive_receipt_secret(earlier_number, key) if with_slip else "")
         thread = writer.open_thread(
             kind="voice",
             place_code=_get_community_code(place.path),
@@ -192,14 +195,14 @@ def record_voice(
             place=place,
             place_path=place.path,
             address=clean_limited_text(speaker.home, MAX_LOCATION_LENGTH),
-            **spot,
+            **location_fields,
             speaker=speaker.person,
             speaker_group=speaker.group,
             spoken_by=speaker.through,
             speaker_name=name,
             speaker_phone=telephone,
             recorded_by=by.ref,
-            heard_at=heard,
+            heard_at=heard_time,
             recorded_at=now,
             due_at=due,
             words_public=words_public,
@@ -219,21 +222,23 @@ def record_voice(
                 "channel": channel,
                 "kind": kind,
                 "place": get_community_path(place.path),
-                "heard_at": heard.isoformat(),
+                "heard_at": heard_time.isoformat(),
                 "unit": str(speaker.group.uuid) if speaker.group else "",
                 "words_public": words_public,
                 **({"spoken_by": str(speaker.through.uuid)} if speaker.through else {}),
                 **store_resident_photos(thread, photos, role="said", now=now),
-                **recordings.build_recording_payload(aloud),
+                **recordings.build_recording_payload(checked_recording),
             },
         )
-        found_by = search.join_search_text(sealed.text, spot["where"])
-        search_index.index_search_text(search.VOICE, voice.pk, found_by, marks=search.build_community_tags(place.path))
-        slip = receipts.issue_receipt(writer, voice, key=key) if with_slip else Receipt(voice, "")
+        search_text = search.join_search_text(sealed.text, location_fields["where"])
+        search_index.index_search_text(
+            search.VOICE, voice.pk, search_text, marks=search.build_community_tags(place.path)
+        )
+        receipt = receipts.issue_receipt(writer, voice, key=key) if with_slip else Receipt(voice, "")
         idempotency.store_form_token_result(key, thread.number)
         publish_event(VoiceHeard(thread.number, place.path, channel, now))
-        recordings.store_recording(thread, aloud, role=REPORT_RECORDING, now=now)
-    return slip
+        recordings.store_recording(thread, checked_recording, role=REPORT_RECORDING, now=now)
+    return receipt
 
 
 def add_voice_supplement(
@@ -249,17 +254,17 @@ def add_voice_supplement(
 ) -> Correction | None:
     """Add a supplement to one's own voice, keeping the original; return None if the form token was already used.
 
-    `for_unit`: she was told beforehand that the unit reads this.
+    `for_unit` means the speaker was told beforehand that the unit reads the supplement.
 
     Raises
     ------
     BadFile
-        A photo cannot be kept.
+        A photo is invalid.
     BadSound
-        The recording cannot be kept.
+        The recording is invalid.
     """
-    aloud = recordings.check_recording(recording)
-    text = (clean_limited_text(words) or RECORDING_PLACEHOLDER) if aloud else clean_voice_text(words)
+    checked_recording = recordings.check_recording(recording)
+    text = (clean_limited_text(words) or RECORDING_PLACEHOLDER) if checked_recording else clean_voice_text(words)
     with write_to_register(by=by, now=now) as writer:
         if idempotency.claim_form_token(key, now=now) is not None:
             return None
@@ -267,17 +272,17 @@ def add_voice_supplement(
         require_speaker_or_worker(by, voice)
         require_active_voice(voice)
         sealed, words_ref = store_sealed_text(text)
-        fact: dict[str, object] = {
+        payload: dict[str, object] = {
             "words": words_ref,
             **store_resident_photos(voice.thread, photos, role="added", now=now),
         }
-        fact |= recordings.build_recording_payload(aloud)
-        writer.add_entry(voice.thread, "corrected", fact, on_behalf_of=get_represented_speaker(by, voice))
+        payload |= recordings.build_recording_payload(checked_recording)
+        writer.add_entry(voice.thread, "corrected", payload, on_behalf_of=get_represented_speaker(by, voice))
         idempotency.store_form_token_result(key, number)
-        added = Correction.objects.create(voice=voice, words=sealed, at=now, by=by.ref, for_unit=for_unit)
+        correction = Correction.objects.create(voice=voice, words=sealed, at=now, by=by.ref, for_unit=for_unit)
         search_index.refresh_search_index(search.VOICE, [voice.pk])
-        recordings.store_recording(voice.thread, aloud, role=ADDITION_RECORDING, now=now)
-        return added
+        recordings.store_recording(voice.thread, checked_recording, role=ADDITION_RECORDING, now=now)
+        return correction
 
 
 def confirm_recorded_words(*, number: str, by: Viewer, now: datetime) -> Voice:
@@ -298,16 +303,16 @@ def confirm_recorded_words(*, number: str, by: Viewer, now: datetime) -> Voice:
 
 
 def close_waiting_voice(
-    writer: RegisterWriter, voice: Voice, state: str, verb: str, payload: dict[str, object]
+    writer: RegisterWriter, voice: Voice, state: str, event_type: str, payload: dict[str, object]
 ) -> Voice:
     """Move an already locked waiting voice to its final state and write the entry."""
     if voice.state != Voice.State.WAITING:
         raise Refusal(_("这条诉求已经处理过了：%(state)s。") % {"state": voice.staff_state})
     voice.state, voice.due_at = state, None
     voice.save(update_fields=["state", "due_at"])
-    line = writer.add_entry(voice.thread, verb, payload)
+    entry = writer.add_entry(voice.thread, event_type, payload)
     writer.update_thread(voice.thread, state=state, due=None)
-    notifying.notify_voice_speaker(voice, line, writer)
+    notifying.notify_voice_speaker(voice, entry, writer)
     return voice
 
 
@@ -318,8 +323,7 @@ def answer_voice_directly(*, number: str, text: str, by: Viewer, now: datetime) 
     with write_to_register(by=by, now=now) as writer:
         voice = lock_voice(number)
         gate.require_permission(by, "matter.open", voice)
-        sealed, text_ref = store_sealed_text(text.strip())
-        del sealed
+        _sealed, text_ref = store_sealed_text(text.strip())
         return close_waiting_voice(writer, voice, Voice.State.ANSWERED, "answered", {"text": text_ref})
 
 
@@ -336,11 +340,11 @@ def refer_voice_elsewhere(*, number: str, where: str, by: Viewer, now: datetime)
 def withdraw_voice(*, number: str, by: Viewer, now: datetime, forget: bool = False) -> Voice:
     """Withdraw one's own voice; a matter with other voices continues. `forget` also erases the words."""
     with write_to_register(by=by, now=now) as writer:
-        held = speakers.lock_matter_of_voice(writer, number)
+        locked_matter = speakers.lock_matter_of_voice(writer, number)
         voice = lock_voice(number)
         require_speaker_or_worker(by, voice)
         require_active_voice(voice)
-        speakers.forbid_interested_withdrawal(by, voice, held)
+        speakers.forbid_interested_withdrawal(by, voice, locked_matter)
         voice.state, voice.due_at = Voice.State.WITHDRAWN, None
         voice.save(update_fields=["state", "due_at"])
         writer.add_entry(voice.thread, "withdrawn", {}, on_behalf_of=get_represented_speaker(by, voice))

@@ -40,7 +40,7 @@ MAX_IDENTICAL_VOICES = 2000  # letter-for-letter equal voices that one press joi
 
 
 def build_link_payload(
-    transition: MatterTransaction, voice: Voice, reason: str, same: dict[str, str], *, follows: bool
+    locked: MatterTransaction, voice: Voice, reason: str, same: dict[str, str], *, follows: bool
 ) -> dict[str, Any]:
     """Build the entry payload for linking a voice; `same` maps repeat speakers' voices to their first ones."""
     number = voice.thread.number
@@ -48,7 +48,7 @@ def build_link_payload(
         "voice": number,
         "recorded_at": voice.recorded_at.isoformat(),
         "reason": reason,
-        "due": compute_deadline_with_older_voice(transition, voice.recorded_at),
+        "due": compute_deadline_with_older_voice(locked, voice.recorded_at),
     }
     marks: dict[str, Any] = {"follows": True} if follows else {"same_as": same[number]} if number in same else {}
     return facts | marks | ({"gone": True} if voice.state in Voice.GONE else {})
@@ -69,17 +69,17 @@ def _require_waiting(voice: Voice) -> None:
         raise Refusal(_("这条诉求已经处理过了：%(state)s。") % {"state": voice.get_state_display()})
 
 
-def find_repeat_speakers(transition: MatterTransaction, voices: Sequence[Voice]) -> dict[str, str]:
+def find_repeat_speakers(locked: MatterTransaction, voices: Sequence[Voice]) -> dict[str, str]:
     """Map each of these voices whose speaker has already spoken on the matter to that speaker's first voice."""
     if not voices:
         return {}
-    here = [number for number in transition.state.heard if number not in transition.state.following]
+    here = [number for number in locked.state.heard if number not in locked.state.following]
     return speaker_marks.map_repeat_speakers([voice.thread.number for voice in voices], before=here)
 
 
 def attach_voices_to_matter(
     writer: RegisterWriter,
-    transition: MatterTransaction,
+    locked: MatterTransaction,
     voices: Sequence[Voice],
     reason: str,
     *,
@@ -89,19 +89,21 @@ def attach_voices_to_matter(
 
     With `herself`, an unverified speaker only follows the matter and does not evaluate it.
     """
-    number = transition.matter.thread.number
-    same = find_repeat_speakers(
-        transition, [voice for voice in voices if not (herself and is_speaker_unverified(voice))]
+    number = locked.matter.thread.number
+    repeat_speakers = find_repeat_speakers(
+        locked, [voice for voice in voices if not (herself and is_speaker_unverified(voice))]
     )
     for voice in voices:
-        facts = build_link_payload(transition, voice, reason, same, follows=herself and is_speaker_unverified(voice))
-        transition.apply_entry("linked", facts | build_hotline_deadline_payload(voice.hotline_limit))
+        payload = build_link_payload(
+            locked, voice, reason, repeat_speakers, follows=herself and is_speaker_unverified(voice)
+        )
+        locked.apply_entry("linked", payload | build_hotline_deadline_payload(voice.hotline_limit))
         notifying.notify_voice_speaker(voice, writer.add_entry(voice.thread, "linked_to", {"matter": number}), writer)
-    create_voice_links(transition.matter, voices, by=writer.by, now=writer.now, reason=reason)
+    create_voice_links(locked.matter, voices, by=writer.by, now=writer.now, reason=reason)
     Thread.objects.filter(pk__in=[voice.thread_id for voice in voices]).update(
         state=Voice.State.LINKED, due=None, continues_in=number, changed_at=writer.now
     )
-    return transition.save_and_notify()
+    return locked.save_and_notify()
 
 
 def link_voice_to_matter(
@@ -113,16 +115,14 @@ def link_voice_to_matter(
     matter's clock and who evaluates it, so another community's matter needs the permission there as well.
     """
     with write_to_register(by=by, now=now) as writer:
-        transition = lock_matter(writer, matter)
+        locked = lock_matter(writer, matter)
         row = lock_voice(voice)
         gate.require_permission(by, "matter.open", row)
-        elsewhere = get_community_path(row.place_path) != get_community_path(transition.matter.place_path)
-        if elsewhere and not gate.has_permission(by, "matter.open", transition.matter):
+        elsewhere = get_community_path(row.place_path) != get_community_path(locked.matter.place_path)
+        if elsewhere and not gate.has_permission(by, "matter.open", locked.matter):
             raise Refusal(_("那件事是别的社区的。请把这条转给那个社区，或者请街道办来归。"))
         _require_waiting(row)
-        return attach_voices_to_matter(
-            writer, transition, [row, *lock_accompanying_voices(row, by=by, same=same)], reason
-        )
+        return attach_voices_to_matter(writer, locked, [row, *lock_accompanying_voices(row, by=by, same=same)], reason)
 
 
 def lock_accompanying_voices(
@@ -152,19 +152,19 @@ def link_own_voice(*, voice: str, matter: str, by: Viewer, now: datetime) -> Mat
     evaluate.
     """
     with write_to_register(by=by, now=now) as writer:
-        transition = lock_matter(writer, matter)
+        locked = lock_matter(writer, matter)
         row = lock_voice(voice)
         gate.require_permission(by, "own", row)
         _require_waiting(row)
-        _require_joinable_matter(transition, row)
-        return attach_voices_to_matter(writer, transition, [row], SELF_LINK_REASON, herself=True)
+        _require_joinable_matter(locked, row)
+        return attach_voices_to_matter(writer, locked, [row], SELF_LINK_REASON, herself=True)
 
 
-def _require_joinable_matter(transition: MatterTransaction, voice: Voice) -> None:
+def _require_joinable_matter(locked: MatterTransaction, voice: Voice) -> None:
     """Refuse a resident's own link to a matter that is finished or belongs to another community."""
-    if transition.state.phase not in LIVE:
+    if locked.state.phase not in LIVE:
         raise Refusal(_("这件事已经办完或者了结了，不能再归进去。您的话会单独处理。"))
-    if not transition.matter.place_path.startswith(get_community_path(voice.place_path)):
+    if not locked.matter.place_path.startswith(get_community_path(voice.place_path)):
         raise Refusal(_("这件事是别的社区的，不能归进去。您的话会单独处理。"))
 
 
@@ -174,18 +174,18 @@ def record_voice_about_matter(*, about: str, record: Callable[[], Receipt], by: 
     A voice that cannot be linked (see `link_own_voice`) waits for a worker on its own.
     """
     with write_to_register(by=by, now=now) as writer:
-        transition = lock_matter(writer, about)
-        slip = record()
-        if slip.voice.state == Voice.State.WAITING:
+        locked = lock_matter(writer, about)
+        receipt = record()
+        if receipt.voice.state == Voice.State.WAITING:
             with suppress(Refusal):
-                _require_joinable_matter(transition, slip.voice)
-                attach_voices_to_matter(writer, transition, [slip.voice], SELF_LINK_REASON, herself=True)
-    return slip
+                _require_joinable_matter(locked, receipt.voice)
+                attach_voices_to_matter(writer, locked, [receipt.voice], SELF_LINK_REASON, herself=True)
+    return receipt
 
 
-def build_unlink_payload(transition: MatterTransaction, voice: Voice, reason: str) -> dict[str, Any]:
+def build_unlink_payload(locked: MatterTransaction, voice: Voice, reason: str) -> dict[str, Any]:
     """Build the entry payload for unlinking a voice; if it was the oldest, the oldest remaining sets the clock."""
-    state = transition.state
+    state = locked.state
     payload: dict[str, Any] = {"voice": voice.thread.number, "reason": reason}
     stay = [number for number in state.voices if number != voice.thread.number]
     if state.round > 1 or voice.recorded_at != state.clock_start or not stay:
@@ -193,7 +193,7 @@ def build_unlink_payload(transition: MatterTransaction, voice: Voice, reason: st
     start = Voice.objects.filter(thread__number__in=stay).earliest("recorded_at").recorded_at
     payload["clock_start"] = max(start, state.clock_start).isoformat()
     if state.own_due is not None and state.phase in UNANSWERED:
-        row = get_matter_response_class(transition)
+        row = get_matter_response_class(locked)
         due = deadlines.shift_deadline_to_new_start(
             state.own_due,
             was=compute_response_deadline(row, state.clock_start),
@@ -210,15 +210,15 @@ def unlink_voice_from_matter(*, voice: str, matter: str, by: Viewer, now: dateti
     if voice == matter:
         raise Refusal(_("这个事项就是从这条诉求立起来的，不能移出；可以合并到另一个事项。"))
     with write_to_register(by=by, now=now) as writer:
-        transition = lock_matter(writer, matter)
+        locked = lock_matter(writer, matter)
         row = lock_voice(voice)
         gate.require_permission(by, "matter.open", row)
         if Matter.objects.filter(thread__number=voice).exists():
             raise Refusal(_("有一个事项就是从这条诉求立起来、后来并进来的：请用“取消合并”把它整件分出去。"))
-        transition.apply_entry("unlinked", build_unlink_payload(transition, row, reason.strip()))
-        if transition.state.phase in JUDGING:
-            evaluations.recompute_matter_outcome(transition)
-        undo_voice_links(transition.matter, [row], now=now)
+        locked.apply_entry("unlinked", build_unlink_payload(locked, row, reason.strip()))
+        if locked.state.phase in JUDGING:
+            evaluations.recompute_matter_outcome(locked)
+        undo_voice_links(locked.matter, [row], now=now)
         row.state, row.due_at = (
             Voice.State.WAITING,
             row.cap_at_hotline_deadline(deadlines.add_time_allowance(row.recorded_at, TimeAllowance(hours=24))),
@@ -226,7 +226,7 @@ def unlink_voice_from_matter(*, voice: str, matter: str, by: Viewer, now: dateti
         row.save(update_fields=["state", "due_at"])
         writer.add_entry(row.thread, "unlinked_from", {"matter": matter, "reason": reason.strip()})
         writer.update_thread(row.thread, state=Voice.State.WAITING, due=row.due_at, continues_in="")
-        return transition.save_and_notify()
+        return locked.save_and_notify()
 
 
 def undo_voice_links(matter: Matter, voices: Sequence[Voice], *, now: datetime) -> None:

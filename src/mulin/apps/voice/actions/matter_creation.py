@@ -64,54 +64,63 @@ def create_voice_links(matter: Matter, voices: Sequence[Voice], *, by: Viewer, n
 
 
 def create_matter(
-    writer: RegisterWriter, voices: Sequence[Voice], text: MatterText, *, holder: Group, level: int = 0, **more: Any
+    writer: RegisterWriter,
+    voices: Sequence[Voice],
+    text: MatterText,
+    *,
+    holder: Group,
+    level: int = 0,
+    **extra_payload: Any,
 ) -> MatterTransaction:
-    """Create a matter under the first voice's number and return its transition, not yet saved.
+    """Create a matter under the first voice's number and return it locked; the caller saves it.
 
     The clock starts when that voice was recorded.
     """
     first = voices[0]
-    version = get_response_class_on(text.klass, to_local_date(writer.now))
-    due = compute_response_deadline(version, first.recorded_at)
-    numbers = [row.thread.number for row in voices]
-    limits = more.pop("limits", {row.thread.number: end for row in voices if (end := row.hotline_limit)})
+    response_class = get_response_class_on(text.klass, to_local_date(writer.now))
+    due = compute_response_deadline(response_class, first.recorded_at)
+    numbers = [voice.thread.number for voice in voices]
+    hotline_deadlines = extra_payload.pop(
+        "limits", {voice.thread.number: end for voice in voices if (end := voice.hotline_limit)}
+    )
     payload = {
         "title": text.title,
         "description": text.description,
         "where": text.where,
         "category": text.category,
         "class": text.klass,
-        "class_from": version.starts_on.isoformat(),
-        "pause_days": version.pause_days,
+        "class_from": response_class.starts_on.isoformat(),
+        "pause_days": response_class.pause_days,
         "due": due.isoformat(),
         "clock_start": first.recorded_at.isoformat(),
         "holder": str(holder.uuid),
         "level": level,
         "voices": numbers,
-        **more,
+        **extra_payload,
     }
-    if limits:
-        payload["limits"] = {number: end.isoformat() for number, end in limits.items()}
+    if hotline_deadlines:
+        payload["limits"] = {number: end.isoformat() for number, end in hotline_deadlines.items()}
     forbid_naming_confidential_callers([text.title, text.description, text.where], voices)
-    if same := speaker_marks.map_repeat_speakers(
-        [number for number in numbers if number not in more.get("follow", ())]
+    if repeat_speakers := speaker_marks.map_repeat_speakers(
+        [number for number in numbers if number not in extra_payload.get("follow", ())]
     ):
-        payload["same"] = same
-    forbid_speaker_addresses(payload, Voice.objects.filter(pk__in=[row.pk for row in voices]))
-    opened = writer.add_entry(first.thread, "opened", payload)
-    ground = coarsen_to_building(first.spot or first.place)  # a matter is public, and this may be a speaker's own door
-    writer.update_thread(first.thread, place_path=ground.path)
+        payload["same"] = repeat_speakers
+    forbid_speaker_addresses(payload, Voice.objects.filter(pk__in=[voice.pk for voice in voices]))
+    opened_entry = writer.add_entry(first.thread, "opened", payload)
+    # A matter is public, and the exact place may be a speaker's own door.
+    public_place = coarsen_to_building(first.spot or first.place)
+    writer.update_thread(first.thread, place_path=public_place.path)
     matter = Matter.objects.create(
         thread=first.thread,
         title=text.title,
         description=text.description,
         category=text.category,
-        place=ground,
-        place_path=ground.path,
+        place=public_place,
+        place_path=public_place.path,
         where=text.where,
         opened_at=writer.now,
         klass=text.klass,
-        klass_from=version.starts_on,
+        klass_from=response_class.starts_on,
         phase=Phase.OPEN,
         level=level,
         holder=holder,
@@ -119,11 +128,9 @@ def create_matter(
         due_at=due,
     )
     search_index.index_search_texts(search.MATTER, [search.build_matter_search_text(matter)])
-    create_voice_links(matter, voices, by=writer.by, now=writer.now, reason=more.get("reason", ""))
-    transition = lock_matter(writer, first.thread.number)
-    transition.saved_rounds, transition.saved_marks = (
-        (),
-        {},
-    )  # its first round stands in no table yet, nor who is one speaker
-    transition.new_entries.append(opened)
-    return transition
+    create_voice_links(matter, voices, by=writer.by, now=writer.now, reason=extra_payload.get("reason", ""))
+    locked = lock_matter(writer, first.thread.number)
+    # Neither the first round nor the speaker marks have rows yet; `save_and_notify` will create them.
+    locked.saved_rounds, locked.saved_marks = (), {}
+    locked.new_entries.append(opened_entry)
+    return locked

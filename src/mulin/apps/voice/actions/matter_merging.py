@@ -195,15 +195,13 @@ def split_matter(
         holder = old.matter.holder if level else get_community_committee(first.place_path)
         more: dict[str, Any] = {"follow": follow} if follow else {}
         more["limits"] = {name: end for name, end in old.state.limits.items() if name in voices}
-        transition = create_matter(
-            old.writer, rows, text, holder=holder, level=level, out_of=number, reason=reason, **more
-        )
+        locked = create_matter(old.writer, rows, text, holder=holder, level=level, out_of=number, reason=reason, **more)
         for row in rows[1:]:
             old.writer.add_entry(row.thread, "linked_to", {"matter": new})
             old.writer.update_thread(row.thread, continues_in=new)
-        record_category_decision(transition.matter, category, by=by, now=now)
+        record_category_decision(locked.matter, category, by=by, now=now)
         if old.state.phase in JUDGING:
             recompute_matter_outcome(old)
         old.save_and_notify()
-        publish_event(MatterOpened(new, text.title, transition.matter.place_path, now))
-        return transition.save_and_notify()
+        publish_event(MatterOpened(new, text.title, locked.matter.place_path, now))
+        return locked.save_and_notify()

@@ -70,25 +70,32 @@ def open_matter(
             raise Refusal(_("这条诉求已经处理过了：%(state)s。") % {"state": voice.staff_state})
         if voice.place.kind == PlaceKind.STREET:
             raise Refusal(_("这条诉求还没有落到社区，请先转给所在的社区或村。"))
-        transition = create_matter(writer, [voice], text, holder=get_community_committee(voice.place_path))
-        record_category_decision(transition.matter, category, suggested=suggested, by=by, now=now)
+        locked = create_matter(writer, [voice], text, holder=get_community_committee(voice.place_path))
+        record_category_decision(locked.matter, category, suggested=suggested, by=by, now=now)
         if ask is not None:
-            _apply_assignment(transition, ask, message, why)
+            _apply_assignment(locked, ask, message, why)
+        # This also saves the matter and notifies its speakers.
         attach_voices_to_matter(
-            writer, transition, lock_accompanying_voices(voice, by=by, together=together, same=same), ""
+            writer, locked, lock_accompanying_voices(voice, by=by, together=together, same=same), ""
         )
         idempotency.store_form_token_result(key, number)
-        publish_event(MatterOpened(number, text.title, transition.matter.place_path, now))
-    return transition.matter
+        publish_event(MatterOpened(number, text.title, locked.matter.place_path, now))
+    return locked.matter
 
 
-def _apply_assignment(transition: MatterTransaction, unit: Group, message: str, why: AssignmentReason | None) -> None:
+def _apply_assignment(locked: MatterTransaction, unit: Group, message: str, why: AssignmentReason | None) -> None:
     if not unit.answers or unit.ended_on is not None:
         raise Refusal(_("%(unit)s 现在不承接事项，请另选一家。") % {"unit": unit.title})
-    fact = {"to": str(unit.uuid), "to_name": unit.name, "level": unit.level, "text": message.strip(), "why": why or ""}
+    payload = {
+        "to": str(unit.uuid),
+        "to_name": unit.name,
+        "level": unit.level,
+        "text": message.strip(),
+        "why": why or "",
+    }
     if message.strip():
-        forbid_naming_matter_callers(transition.matter.pk, message)
-    transition.apply_entry("asked", fact)
+        forbid_naming_matter_callers(locked.matter.pk, message)
+    locked.apply_entry("asked", payload)
 
 
 def edit_matter_text(
@@ -103,17 +110,17 @@ def edit_matter_text(
     """
     if not title.strip() or not description.strip():
         raise Refusal(_("标题和说明都要写。"))
-    with matter_transaction(number, "matter.open", by=by, now=now) as transition:
-        if transition.matter.version != based_on:
+    with matter_transaction(number, "matter.open", by=by, now=now) as locked:
+        if locked.matter.version != based_on:
             raise Changed(_("您打开以后，这件事有了新的变化。您写的还在，请对照新的内容再保存一次。"))
-        fact = {"title": " ".join(title.split())[:60], "description": description.strip()}
+        payload = {"title": " ".join(title.split())[:60], "description": description.strip()}
         if where is not None:
-            transition.matter.where = fact["where"] = clean_limited_text(where, MAX_LOCATION_LENGTH)
-            transition.matter.save(update_fields=["where"])
-        forbid_naming_matter_callers(transition.matter.pk, *fact.values())
-        transition.apply_entry("edited", fact)
-        transition.matter.description = description.strip()
-        edited = transition.save_and_notify()
+            locked.matter.where = payload["where"] = clean_limited_text(where, MAX_LOCATION_LENGTH)
+            locked.matter.save(update_fields=["where"])
+        forbid_naming_matter_callers(locked.matter.pk, *payload.values())
+        locked.apply_entry("edited", payload)
+        locked.matter.description = description.strip()
+        edited = locked.save_and_notify()
         search_index.index_search_texts(search.MATTER, [search.build_matter_search_text(edited)])
         return edited
 
@@ -129,16 +136,16 @@ def assign_matter_to_unit(
     key: str = "",
 ) -> Matter:
     """Ask a unit to take on a matter; a returned matter is reassigned by the sub-district office only."""
-    with matter_transaction(number, None, by=by, now=now, key=key) as transition:
-        returned = transition.state.phase is Phase.RETURNED
-        gate.require_permission(by, "matter.steer" if returned else "matter.open", transition.matter)
-        if transition.is_replay:
-            return transition.matter
-        if transition.state.phase in HANDOVER_PHASES:
+    with matter_transaction(number, None, by=by, now=now, key=key) as locked:
+        returned = locked.state.phase is Phase.RETURNED
+        gate.require_permission(by, "matter.steer" if returned else "matter.open", locked.matter)
+        if locked.is_replay:
+            return locked.matter
+        if locked.state.phase in HANDOVER_PHASES:
             raise Refusal(_("已经有单位签收，先接的负责到底；要换一家，请用“转派”，等对方签收。"))
-        _apply_assignment(transition, unit, message, why)
-        transition.store_result(number)
-        return transition.save_and_notify()
+        _apply_assignment(locked, unit, message, why)
+        locked.store_result(number)
+        return locked.save_and_notify()
 
 
 def decide_extension_request(
@@ -149,30 +156,30 @@ def decide_extension_request(
     The unit cannot decide, and the worker who made the request for it cannot approve. Without `commitment`,
     the one with the latest requested date is meant.
     """
-    with matter_transaction(number, "matter.open", by=by, now=now) as transition:
-        if by.groups & transition.state.owners:
+    with matter_transaction(number, "matter.open", by=by, now=now) as locked:
+        if by.groups & locked.state.owners:
             raise Refusal(_("申请延期的单位不能自己同意。"))
-        row, fact = commitments.find_extension_request(transition, commitment), {"text": text.strip(), **NEAREST}
-        if agreed and commitments.find_extension_requester(transition, row) == by.ref:
+        promise, payload = commitments.find_extension_request(locked, commitment), {"text": text.strip(), **NEAREST}
+        if agreed and commitments.find_extension_requester(locked, promise) == by.ref:
             raise Refusal(_("这次延期是您替单位提的，要请另一位同事来审核。"))
-        if row is not None:
-            day = row.wanted or transition.state.proposal or row.due
-            fact |= {"id": row.id, "what": row.what, "was": row.due.isoformat(), "due": day.isoformat()}
-        transition.apply_entry("date_agreed" if agreed else "date_refused", fact)
-        save_commitment_dates(transition.matter, transition.state)
-        return transition.save_and_notify()
+        if promise is not None:
+            day = promise.wanted or locked.state.proposal or promise.due
+            payload |= {"id": promise.id, "what": promise.what, "was": promise.due.isoformat(), "due": day.isoformat()}
+        locked.apply_entry("date_agreed" if agreed else "date_refused", payload)
+        save_commitment_dates(locked.matter, locked.state)
+        return locked.save_and_notify()
 
 
 def record_call_outcome(*, request: CallRequest, outcome: str, by: Viewer, now: datetime) -> CallRequest:
     """Record the outcome of calling a speaker at a unit's request."""
     if not outcome.strip():
         raise Refusal(_("请写下联系的结果。"))
-    with matter_transaction(request.matter.thread.number, "voice.record", by=by, now=now) as transition:
-        locked = CallRequest.objects.select_for_update().get(pk=request.pk)
-        if locked.done_at is not None:
+    with matter_transaction(request.matter.thread.number, "voice.record", by=by, now=now) as locked:
+        call_request = CallRequest.objects.select_for_update().get(pk=request.pk)
+        if call_request.done_at is not None:
             raise Refusal(_("这个请求已经有人办了。"))
-        locked.done_at, locked.outcome = now, outcome.strip()[:300]
-        locked.save(update_fields=["done_at", "outcome"])
-        transition.apply_entry("called", {})
-        transition.save_and_notify()
-    return locked
+        call_request.done_at, call_request.outcome = now, outcome.strip()[:300]
+        call_request.save(update_fields=["done_at", "outcome"])
+        locked.apply_entry("called", {})
+        locked.save_and_notify()
+    return call_request

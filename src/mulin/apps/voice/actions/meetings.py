@@ -49,14 +49,14 @@ def on_meeting_decided(event: MeetingDecided) -> None:
     if not number:
         return
     with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
-        transition = lock_matter(writer, number)
+        locked = lock_matter(writer, number)
         fact = {"meeting": event.meeting, "text": event.disposition}
-        if transition.state.phase is Phase.MEETING:
-            due = compute_response_deadline(get_matter_response_class(transition), event.at)
-            transition.apply_entry("met", {**fact, "due": due.isoformat()})
+        if locked.state.phase is Phase.MEETING:
+            due = compute_response_deadline(get_matter_response_class(locked), event.at)
+            locked.apply_entry("met", {**fact, "due": due.isoformat()})
         else:
-            transition.apply_entry("discussed", fact)
-        transition.save_and_notify()
+            locked.apply_entry("discussed", fact)
+        locked.save_and_notify()
 
 
 def _resolve_merged_number(number: str) -> str:
@@ -70,7 +70,7 @@ def on_remark_noted(event: RemarkNoted) -> None:
     keeper = Viewer(ref=event.by, grants=(Grant("voice.record", event.place_path),))  # who keeps a meeting hears it
     with write_to_register(by=keeper, now=event.at) as writer:
         person = Person.objects.filter(uuid=event.person).first() if event.person else None
-        slip = record_voice(
+        receipt = record_voice(
             by=keeper,
             now=event.at,
             words=event.words,
@@ -82,11 +82,11 @@ def on_remark_noted(event: RemarkNoted) -> None:
             with_slip=False,
             source_key=f"meeting:{event.act}",
         )
-        number = slip.voice.thread.number
+        number = receipt.voice.thread.number
         about = _resolve_merged_number(event.about) if event.about else ""
         if about and Matter.objects.filter(thread__number=about, phase__in=LIVE).exists():
             attach_voices_to_matter(writer, lock_matter(writer, about), [lock_voice(number)], MEETING_LINK_REASON)
-        publish_event(RemarkHeard(event.act, number, str(slip.voice.words.uuid), event.at))
+        publish_event(RemarkHeard(event.act, number, str(receipt.voice.words.uuid), event.at))
 
 
 def on_resolution_in_force(event: ResolutionInForce) -> None:
@@ -98,14 +98,14 @@ def on_resolution_in_force(event: ResolutionInForce) -> None:
     if not number:
         return
     with write_to_register(by=Viewer(ref=event.by), now=event.at, on_behalf_of=f"unit:{event.unit}") as writer:
-        transition = lock_matter(writer, number)
+        locked = lock_matter(writer, number)
         unit = Group.objects.get(uuid=event.unit)
-        if transition.state.phase not in ANSWERING:
+        if locked.state.phase not in ANSWERING:
             return
-        _assign_to_resolution_unit(transition, unit, event)
-        what = _redact_duty_text(event, transition.matter)
-        create_commitment(transition, name=event.duty, owner=unit, what=what, due=event.due, resolution=event.number)
-        transition.save_and_notify()
+        _assign_to_resolution_unit(locked, unit, event)
+        what = _redact_duty_text(event, locked.matter)
+        create_commitment(locked, name=event.duty, owner=unit, what=what, due=event.due, resolution=event.number)
+        locked.save_and_notify()
 
 
 def _redact_duty_text(event: ResolutionInForce, matter: Matter) -> str:
@@ -124,21 +124,19 @@ def on_resolution_revoked(event: ResolutionRevoked) -> None:
     """Release the undelivered commitments of a revoked resolution and note the revocation on its matters."""
     for number in sorted(set(map(_resolve_merged_number, event.matters)) - {""}):
         with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
-            transition = lock_matter(writer, number)
-            transition.apply_entry("discussed", {"meeting": event.meeting, "text": f"会上的决议撤销了：{event.reason}"})
-            transition.save_and_notify()
+            locked = lock_matter(writer, number)
+            locked.apply_entry("discussed", {"meeting": event.meeting, "text": f"会上的决议撤销了：{event.reason}"})
+            locked.save_and_notify()
     rows = Commitment.objects.filter(uuid__in=event.duties, delivered_at=None, dropped_at=None)
     for row in rows.select_related("matter__thread").order_by("matter", "pk"):
         with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
-            transition = lock_matter(writer, row.matter.thread.number)
-            state, name = transition.state, str(row.uuid)
+            locked = lock_matter(writer, row.matter.thread.number)
+            state, name = locked.state, str(row.uuid)
             if state.phase is Phase.PROMISED and any(one.id == name for one in state.open_promises):
-                due = compute_response_deadline(get_matter_response_class(transition), event.at).isoformat()
-                transition.apply_entry(
-                    "released", {"id": name, "what": row.what, "resolution": event.number, "due": due}
-                )
+                due = compute_response_deadline(get_matter_response_class(locked), event.at).isoformat()
+                locked.apply_entry("released", {"id": name, "what": row.what, "resolution": event.number, "due": due})
                 rows.filter(pk=row.pk).update(dropped_at=event.at)
-                transition.save_and_notify()
+                locked.save_and_notify()
 
 
 def list_agenda_speakers(topics: AgendaTopics) -> Iterator[Recipient]:
@@ -154,9 +152,9 @@ def list_agenda_speakers(topics: AgendaTopics) -> Iterator[Recipient]:
         yield from (Recipient(draft, notifying.APP) for draft in notifying.build_speaker_drafts(alone))
 
 
-def _assign_to_resolution_unit(transition: MatterTransaction, unit: Group, event: ResolutionInForce) -> None:
+def _assign_to_resolution_unit(locked: MatterTransaction, unit: Group, event: ResolutionInForce) -> None:
     """Assign a matter to the unit named in a resolution, unless the matter already has commitments."""
-    if transition.state.phase is Phase.PROMISED or transition.state.holder == event.unit:
+    if locked.state.phase is Phase.PROMISED or locked.state.holder == event.unit:
         return
     fact = {
         "to": event.unit,
@@ -165,7 +163,7 @@ def _assign_to_resolution_unit(transition: MatterTransaction, unit: Group, event
         "text": "",
         "why": build_meeting_reason(event.number),
     }
-    transition.apply_entry("asked", fact)
+    locked.apply_entry("asked", fact)
 
 
 def on_commitment_appraised(event: CommitmentAppraised) -> None:
@@ -178,10 +176,10 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
     if not home:
         return
     with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
-        transition = lock_matter(writer, home)
-        evaluations.forbid_evaluation_by_answer_recorder(event.by, transition)
-        wrote = any(ref in transition.state.writers for ref in event.logins)
-        if wrote or is_person_in_responsible_unit(event.person, transition.matter, transition.state):
+        locked = lock_matter(writer, home)
+        evaluations.forbid_evaluation_by_answer_recorder(event.by, locked)
+        wrote = any(ref in locked.state.writers for ref in event.logins)
+        if wrote or is_person_in_responsible_unit(event.person, locked.matter, locked.state):
             raise Refusal(_("这位在办这件事的单位做事，或者替单位记过答复，不参加评议。"))
     if not event.person:
         return
@@ -194,8 +192,8 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
     for place, voice in enumerate(voices.select_related("thread", "speaker").order_by("pk")):
         if place:  # her voice before this one may have been judged
             with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
-                transition = lock_matter(writer, home)
-        state, number = transition.state, voice.thread.number
+                locked = lock_matter(writer, home)
+        state, number = locked.state, voice.thread.number
         barred = voice.recorded_by == event.by or state.owners & set(event.groups)
         over = state.window_ends is None or event.at >= state.window_ends
         said = number in state.judged or state.get_speaker_key(number) in state.counted
@@ -204,7 +202,7 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
             or said
             or over
             or barred
-            or is_speaker_in_responsible_unit(voice, transition.matter, state)
+            or is_speaker_in_responsible_unit(voice, locked.matter, state)
         ):
             continue
         evaluations.record_evaluation(
@@ -242,7 +240,7 @@ def on_pledge_made(event: PledgeMade) -> None:
         grants=tuple(Grant(verb, group.place_path) for verb in ("voice.record", "voice.read", "matter.open")),
     )
     with write_to_register(by=by, now=event.at) as writer:
-        slip = record_voice(
+        receipt = record_voice(
             by=by,
             now=event.at,
             words=event.what,
@@ -252,7 +250,7 @@ def on_pledge_made(event: PledgeMade) -> None:
             with_slip=False,
             source_key=f"pledge:{event.pledge}",
         )
-        number = slip.voice.thread.number
+        number = receipt.voice.thread.number
         open_matter(
             number=number,
             title=str(Truncator(event.what).chars(60)),
@@ -263,7 +261,7 @@ def on_pledge_made(event: PledgeMade) -> None:
             by=by,
             now=event.at,
         )
-        transition = lock_matter(writer, number)
-        create_commitment(transition, name=event.pledge, owner=owner, what=event.what, due=event.due)
-        transition.save_and_notify()
+        locked = lock_matter(writer, number)
+        create_commitment(locked, name=event.pledge, owner=owner, what=event.what, due=event.due)
+        locked.save_and_notify()
         publish_event(PledgeTaken(event.pledge, number, event.at))

@@ -76,7 +76,7 @@ def record_open311_request(*, sent: Open311Request, key: ApiKey, now: datetime) 
     before = Voice.objects.filter(source_key=source, recorded_at__lte=now - DUPLICATE_WINDOW).count()
     known = sent.place if sent.place.path != get_community_path(sent.place.path) else None
     with write_to_register(by=by, now=now):
-        slip = intake.record_voice(
+        receipt = intake.record_voice(
             by=by,
             now=now,
             words=sent.said,
@@ -89,7 +89,7 @@ def record_open311_request(*, sent: Open311Request, key: ApiKey, now: datetime) 
             key=f"311:{source}:{before}",
         )
         _row, new = Posted.objects.get_or_create(
-            voice=slip.voice,
+            voice=receipt.voice,
             defaults={
                 "key": key,
                 "service_code": sent.service_code,
@@ -101,4 +101,4 @@ def record_open311_request(*, sent: Open311Request, key: ApiKey, now: datetime) 
                 "attributes": json.dumps(sent.answers, ensure_ascii=False) if sent.answers else "",
             },
         )
-    return slip, new
+    return receipt, new

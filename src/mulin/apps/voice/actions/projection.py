@@ -38,7 +38,7 @@ def build_matter_columns(state: rules.MatterState) -> dict[str, Any]:
         "window_ends": state.window_ends,
         "closed_at": state.closed_at,
         "merged_into": state.merged_into,
-        "judged_yes": sum(judgement.solved for judgement in state.counted.values()),
+        "judged_yes": sum(evaluation.solved for evaluation in state.counted.values()),
         "judged_count": len(state.counted),
         "voice_count": len(state.voices),
         "speaker_count": len(state.speakers),
@@ -46,20 +46,20 @@ def build_matter_columns(state: rules.MatterState) -> dict[str, Any]:
     }
 
 
-def build_round_columns(turn: RoundState) -> dict[str, Any]:
+def build_round_columns(round_state: RoundState) -> dict[str, Any]:
     """Return a round's projected column values, except the unit, which is a foreign key."""
     return {
-        "started_at": turn.started_at,
-        "answer_due": turn.answer_due,
-        "answered_at": turn.answered_at,
-        "ended_at": turn.ended_at,
-        "result": str(turn.result),
-        "asked": turn.asked,
-        "judged": turn.judged,
-        "yes": turn.yes,
-        "pleased": turn.pleased,
-        "due_month": to_month_number(to_deadline_day(turn.answer_due)) if turn.answer_due else 0,
-        "end_month": to_month_number(to_local_date(turn.ended_at)) if turn.ended_at else 0,
+        "started_at": round_state.started_at,
+        "answer_due": round_state.answer_due,
+        "answered_at": round_state.answered_at,
+        "ended_at": round_state.ended_at,
+        "result": str(round_state.result),
+        "asked": round_state.asked,
+        "judged": round_state.judged,
+        "yes": round_state.yes,
+        "pleased": round_state.pleased,
+        "due_month": to_month_number(to_deadline_day(round_state.answer_due)) if round_state.answer_due else 0,
+        "end_month": to_month_number(to_local_date(round_state.ended_at)) if round_state.ended_at else 0,
     }
 
 
@@ -68,28 +68,28 @@ def to_month_number(day: date) -> int:
     return day.year * 100 + day.month
 
 
-def save_matter_rounds(matter: Matter, turns: Iterable[RoundState]) -> None:
+def save_matter_rounds(matter: Matter, round_states: Iterable[RoundState]) -> None:
     """Update or create the `Round` rows for these rounds of a matter."""
-    for turn in turns:
-        holds = str(matter.holder.uuid) == turn.unit
-        unit = matter.holder if holds else Group.objects.get(uuid=turn.unit)
-        columns = build_round_columns(turn) | {"unit": unit, "place_path": matter.place_path}
-        if not Round.objects.filter(matter_id=matter.pk, number=turn.number).update(**columns):
-            Round.objects.create(matter=matter, number=turn.number, **columns)
+    for round_state in round_states:
+        is_holder = str(matter.holder.uuid) == round_state.unit
+        unit = matter.holder if is_holder else Group.objects.get(uuid=round_state.unit)
+        columns = build_round_columns(round_state) | {"unit": unit, "place_path": matter.place_path}
+        if not Round.objects.filter(matter_id=matter.pk, number=round_state.number).update(**columns):
+            Round.objects.create(matter=matter, number=round_state.number, **columns)
 
 
 def save_matter_state(
-    writer: RegisterWriter, matter: Matter, state: rules.MatterState, known: Collection[RoundState] = ()
+    writer: RegisterWriter, matter: Matter, state: rules.MatterState, saved_rounds: Collection[RoundState] = ()
 ) -> None:
-    """Save a matter's state to its columns, its thread, and its rounds other than the unchanged `known` ones."""
-    fresh = {name: value for name, value in build_matter_columns(state).items() if getattr(matter, name) != value}
-    for name, value in fresh.items():
+    """Save a matter's state to its columns, its thread, and its rounds other than the unchanged `saved_rounds` ones."""
+    changed = {name: value for name, value in build_matter_columns(state).items() if getattr(matter, name) != value}
+    for name, value in changed.items():
         setattr(matter, name, value)
     if str(matter.holder.uuid) != state.holder:
-        matter.holder = fresh["holder"] = Group.objects.get(uuid=state.holder)
+        matter.holder = changed["holder"] = Group.objects.get(uuid=state.holder)
     matter.version += 1
-    matter.save(update_fields=[*fresh, "description", "version"])
-    save_matter_rounds(matter, (turn for turn in state.rounds if turn not in known))
+    matter.save(update_fields=[*changed, "description", "version"])
+    save_matter_rounds(matter, (round_state for round_state in state.rounds if round_state not in saved_rounds))
     thread: Thread = matter.thread
     writer.update_thread(
         thread,
@@ -107,16 +107,18 @@ def save_matter_state(
 def save_commitment_dates(matter: Matter, state: rules.MatterState) -> None:
     """Copy the dates of the current round's commitments from the state to their rows."""
     rows = {str(row.uuid): row for row in Commitment.objects.filter(matter=matter, round=state.round)}
-    for one in state.promises:
-        row, days = rows[one.id], (one.due, one.first, one.wanted)
+    for promise in state.promises:
+        row, days = rows[promise.id], (promise.due, promise.first, promise.wanted)
         if (row.due_on, row.first_on, row.wanted_on) != days:
             row.due_on, row.first_on, row.wanted_on = days
             row.save(update_fields=["due_on", "first_on", "wanted_on"])
 
 
-def _round_matches_state(row: Round, turn: RoundState) -> bool:
-    said = build_round_columns(turn)
-    return str(row.unit.uuid) == turn.unit and all(getattr(row, name) == value for name, value in said.items())
+def _round_matches_state(row: Round, round_state: RoundState) -> bool:
+    expected = build_round_columns(round_state)
+    return str(row.unit.uuid) == round_state.unit and all(
+        getattr(row, name) == value for name, value in expected.items()
+    )
 
 
 def find_projection_mismatches(matter: Matter, state: rules.MatterState) -> Iterator[str]:
@@ -127,37 +129,44 @@ def find_projection_mismatches(matter: Matter, state: rules.MatterState) -> Iter
             yield f"{name} 记着 {stored!s}，台账算出 {value!s}"
     if str(matter.holder.uuid) != state.holder:
         yield f"holder 记着 {matter.holder.name}"
-    stored, turns = {row.number: row for row in matter.rounds.all()}, {turn.number: turn for turn in state.rounds}
-    if stored.keys() != turns.keys() or not all(
-        _round_matches_state(stored[number], turn) for number, turn in turns.items()
+    stored, round_states = (
+        {row.number: row for row in matter.rounds.all()},
+        {round_state.number: round_state for round_state in state.rounds},
+    )
+    if stored.keys() != round_states.keys() or not all(
+        _round_matches_state(stored[number], round_state) for number, round_state in round_states.items()
     ):
         yield "各轮的答复、评议或日子"
-    here = (row for row in matter.commitments.all() if row.round == state.round)
-    here = (row for row in here if not (row.dropped_at and str(row.uuid) in state.released))
-    promised = {(str(row.uuid), row.due_on, row.first_on, row.wanted_on, row.delivered_at is not None) for row in here}
-    if promised != {(one.id, one.due, one.first, one.wanted, one.delivered) for one in state.promises}:
+    current = (row for row in matter.commitments.all() if row.round == state.round)
+    current = (row for row in current if not (row.dropped_at and str(row.uuid) in state.released))
+    stored_promises = {
+        (str(row.uuid), row.due_on, row.first_on, row.wanted_on, row.delivered_at is not None) for row in current
+    }
+    if stored_promises != {
+        (promise.id, promise.due, promise.first, promise.wanted, promise.delivered) for promise in state.promises
+    }:
         yield "承诺的条数、日子或办完的记录"
 
 
-def backfill_matter_rounds(*, using: str, **_more: Any) -> None:
+def backfill_matter_rounds(*, using: str, **_kwargs: Any) -> None:
     """Create the rounds of matters from before rounds were stored, from their entries; runs after migrations."""
     rows = Matter.objects.using(using).filter(rounds=None).select_related("holder")
-    without = {matter.thread_id: matter for matter in rows}
-    if not without:
+    matters_by_thread = {matter.thread_id: matter for matter in rows}
+    if not matters_by_thread:
         return
     groups = {str(group.uuid): group for group in Group.objects.using(using)}
     entries = Entry.objects.using(using).filter(thread__matter__rounds=None, thread__matter__isnull=False)
-    made = []
-    for thread, lines in group_entries_by_thread(entries):
-        state, matter = rules.fold_matter_entries(lines), without[thread]
-        made += [
+    new_rounds = []
+    for thread_id, thread_entries in group_entries_by_thread(entries):
+        state, matter = rules.fold_matter_entries(thread_entries), matters_by_thread[thread_id]
+        new_rounds += [
             Round(
                 matter=matter,
-                number=turn.number,
-                unit=groups[turn.unit],
+                number=round_state.number,
+                unit=groups[round_state.unit],
                 place_path=matter.place_path,
-                **build_round_columns(turn),
+                **build_round_columns(round_state),
             )
-            for turn in (state.rounds if state else ())
+            for round_state in (state.rounds if state else ())
         ]
-    Round.objects.using(using).bulk_create(made, batch_size=500)
+    Round.objects.using(using).bulk_create(new_rounds, batch_size=500)

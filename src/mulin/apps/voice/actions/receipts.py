@@ -82,16 +82,21 @@ def issue_receipts_for_printing(
     left out.
     """
     with write_to_register(by=by, now=now) as writer:
-        wanted = list(dict.fromkeys(numbers))
+        unique_numbers = list(dict.fromkeys(numbers))
         # Evaluated only to take the locks, in the order of the primary keys.
-        list(Thread.objects.select_for_update().filter(number__in=wanted).order_by("pk"))
-        found = {
+        list(Thread.objects.select_for_update().filter(number__in=unique_numbers).order_by("pk"))
+        voices_by_number = {
             voice.thread.number: voice
-            for voice in Voice.objects.filter(thread__number__in=wanted).select_related("thread", "place", "words")
+            for voice in Voice.objects.filter(thread__number__in=unique_numbers).select_related(
+                "thread", "place", "words"
+            )
             if gate.has_permission(by, "voice.record", voice)
         }
-        made = [issue_receipt(writer, found[number], key=key, reason=reason) for number in wanted if number in found]
-        speakers.promote_followers_to_evaluators(
-            [slip.voice for slip in made], writer
-        )  # whoever is handed a slip has been seen
-        return made
+        receipts = [
+            issue_receipt(writer, voices_by_number[number], key=key, reason=reason)
+            for number in unique_numbers
+            if number in voices_by_number
+        ]
+        # A worker hands the receipt over in person, which verifies the speaker.
+        speakers.promote_followers_to_evaluators([receipt.voice for receipt in receipts], writer)
+        return receipts

@@ -18,14 +18,14 @@ STEER = "matter.steer"
 def _apply_supervision_entry(
     verb: str, number: str, *, text: str, due: date | None, by: Viewer, now: datetime, key: str
 ) -> Matter:
-    with matter_transaction(number, STEER, by=by, now=now, key=key) as transition:
-        if transition.is_replay:
-            return transition.matter
+    with matter_transaction(number, STEER, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
+            return locked.matter
         require(text.strip(), _("请写一句话，办的人和反映人都看得到。"))
-        holder = transition.matter.holder
+        holder = locked.matter.holder
         fact = {"text": text.strip(), "to": str(holder.uuid), "to_name": holder.name}
-        transition.apply_entry(verb, fact | ({"due": clean_due_date(due, now)} if due else {}))
-        return transition.save_and_notify()
+        locked.apply_entry(verb, fact | ({"due": clean_due_date(due, now)} if due else {}))
+        return locked.save_and_notify()
 
 
 def urge_matter_holder(*, number: str, text: str, due: date, by: Viewer, now: datetime, key: str = "") -> Matter:

@@ -53,7 +53,7 @@ def map_repeat_speakers(numbers: Sequence[str], *, before: Sequence[str] = ()) -
 
 
 def update_speaker_marks(
-    transition: FoldedTransaction[rules.MatterState], *, judge: Collection[str] = (), unjudged: Collection[str] = ()
+    locked: FoldedTransaction[rules.MatterState], *, judge: Collection[str] = (), unjudged: Collection[str] = ()
 ) -> bool:
     """Write an entry if the speakers' current identities differ from the register's; return whether one was written.
 
@@ -61,7 +61,7 @@ def update_speaker_marks(
     on, like those whose speaker has since been registered. Those in `unjudged` were evaluated by somebody
     other than their speakers.
     """
-    state = transition.state
+    state = locked.state
     if state.phase not in LIVE | JUDGING:
         return False
     known, gone = _load_speaker_identities(state.heard)
@@ -71,7 +71,7 @@ def update_speaker_marks(
         facts["unjudged"] = undone
     if facts:
         after = speakers.apply_speaker_marks(state, facts)
-        transition.apply_entry("speakers_marked", {**facts, "speakers": len(after.speakers)}, on_behalf_of="")
+        locked.apply_entry("speakers_marked", {**facts, "speakers": len(after.speakers)}, on_behalf_of="")
     return bool(facts)
 
 

@@ -45,11 +45,11 @@ def refresh_matter_speakers(
     and may evaluate from now on; evaluations made through those in `unjudged` were not their speakers'.
     """
     for number in _list_unsettled_matter_numbers(voices):
-        transition = lock_matter(writer, number)
-        if speaker_marks.update_speaker_marks(transition, judge=judge, unjudged=unjudged):
-            if transition.state.phase in JUDGING:
-                evaluations.recompute_matter_outcome(transition)
-            transition.save_and_notify()
+        locked = lock_matter(writer, number)
+        if speaker_marks.update_speaker_marks(locked, judge=judge, unjudged=unjudged):
+            if locked.state.phase in JUDGING:
+                evaluations.recompute_matter_outcome(locked)
+            locked.save_and_notify()
 
 
 def lock_matter_of_voice(writer: RegisterWriter, number: str) -> MatterTransaction | None:

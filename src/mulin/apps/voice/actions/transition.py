@@ -35,8 +35,10 @@ def forbid_speaker_addresses(payload: Mapping[str, Any], voices: QuerySet[Voice]
         return
     paths, addresses = set(), ""
     columns = ("place__kind", "place_path", "speaker__place__kind", "speaker__place_path", "address")
-    for kind, path, own_kind, own_path, address in voices.values_list(*columns):
-        paths |= {at for one, at in ((kind, path), (own_kind, own_path)) if one == Kind.DOOR}
+    for kind, path, home_kind, home_path, address in voices.values_list(*columns):
+        paths |= {
+            door_path for place_kind, door_path in ((kind, path), (home_kind, home_path)) if place_kind == Kind.DOOR
+        }
         addresses += f"{address}\n"
     if find_disclosed_door_path(doors, paths) or {*doors} & {*find_door_numbers(addresses)}:
         raise Refusal(_("这里大家都看得到，不能写反映人的门牌。写到楼栋就行；要上门的人另外看得到地方。"))
@@ -48,7 +50,7 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
 
     matter: Matter
     new_entries: list[EntryData] = field(default_factory=list)
-    relayed: Mapping[str, Any] = field(default_factory=dict)  # who of a unit said so, where a worker writes for it
+    relayed: Mapping[str, Any] = field(default_factory=dict)  # who in the unit answered, if a worker records it
     saved_rounds: tuple[RoundState, ...] = field(init=False)
     saved_marks: dict[str, SpeakerMark] = field(init=False)
 
@@ -60,14 +62,16 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
         """Return the matter's thread."""
         return self.matter.thread
 
-    def apply_entry(self, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> rules.MatterState:
+    def apply_entry(
+        self, event_type: str, payload: dict[str, Any], *, on_behalf_of: str | None = None
+    ) -> rules.MatterState:
         """Apply an entry to the matter, adding who in the unit gave the answer if a worker relayed it."""
-        return super().apply_entry(verb, {**payload, **self.relayed}, on_behalf_of=on_behalf_of)
+        return super().apply_entry(event_type, {**payload, **self.relayed}, on_behalf_of=on_behalf_of)
 
     def check_entry(self, entry: EntryData) -> rules.MatterState:
         """Apply the matter's rules, and refuse a public text that names a speaker's door."""
         after = rules.apply_matter_entry(self.state, entry)
-        assert after is not None  # noqa: S101  a matter that was opened stays one
+        assert after is not None  # noqa: S101  an opened matter always has a state
         if find_doors_in_payload(entry.payload):
             forbid_speaker_addresses(
                 entry.payload, Voice.objects.filter(links__matter=self.matter, links__undone_at=None)
@@ -80,11 +84,11 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
 
     def save_and_notify(self) -> Matter:
         """Save the matter's columns and notify its speakers; call this once, after the last entry."""
-        if any(line.verb in speaker_marks.SPEAKER_CHANGING_VERBS for line in self.new_entries):
+        if any(entry.verb in speaker_marks.SPEAKER_CHANGING_VERBS for entry in self.new_entries):
             speaker_marks.update_speaker_marks(self)
         save_matter_state(self.writer, self.matter, self.state, self.saved_rounds)
-        speaker_marks.save_speaker_marks(self.matter, self.saved_marks, now := compute_speaker_marks(self.state))
-        self.saved_rounds, self.saved_marks = self.state.rounds, now
+        speaker_marks.save_speaker_marks(self.matter, self.saved_marks, marks := compute_speaker_marks(self.state))
+        self.saved_rounds, self.saved_marks = self.state.rounds, marks
         notifying.notify_matter_speakers(self.matter, self.new_entries, self.writer)
         self.new_entries = []
         return self.matter
@@ -94,7 +98,7 @@ def lock_matter(writer: RegisterWriter, number: str) -> MatterTransaction:
     """Lock and fold a matter inside an open transaction, for the system's steps and actions on several rows."""
     matter = lock_row_or_404(Matter, "thread", "holder", thread__number=number)
     state = rules.fold_matter_entries(writer.list_thread_entries(matter.thread))
-    assert state is not None  # noqa: S101  the row exists only behind its `opened` entry
+    assert state is not None  # noqa: S101  a row is created only with an `opened` entry
     return MatterTransaction(writer, state, matter)
 
 
@@ -104,7 +108,7 @@ def matter_transaction(
     """Lock a matter for somebody who has the permission on it; with None the caller checks who may act."""
     return action_transaction(
         lambda writer: lock_matter(writer, number),
-        None if permission is None else lambda held: gate.require_permission(by, permission, held.matter),
+        None if permission is None else lambda locked: gate.require_permission(by, permission, locked.matter),
         by=by,
         now=now,
         key=key,

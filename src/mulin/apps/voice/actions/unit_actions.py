@@ -41,78 +41,88 @@ from mulin.core.refusals import Refusal, require
 
 @contextmanager
 def _lock_matter_for_unit(
-    number: str, by: Viewer, now: datetime, key: str = "", verb: str = "answer", *, told: RelayedAnswer | None = None
+    number: str,
+    by: Viewer,
+    now: datetime,
+    key: str = "",
+    permission: str = "answer",
+    *,
+    relayed: RelayedAnswer | None = None,
 ) -> Iterator[MatterTransaction]:
     """Lock a matter for a unit's answer, which a worker may record on its behalf.
 
     The permission is `answer` for the matter's holder, or `owe` for a unit that promised a part of it.
-    `told` says who in the holding unit gave the answer, and when, where a worker records it for the unit.
+    `relayed` says who in the holding unit gave the answer, and when, where a worker records it for the unit.
     """
-    with matter_transaction(number, verb, by=by, now=now, key=key) as transition:
-        if str(transition.matter.holder.uuid) not in by.groups and gate.has_permission(by, "answer", transition.matter):
-            transition.writer.on_behalf_of = f"unit:{transition.matter.holder.uuid}"
-            transition.relayed = told.build_payload(now) if told else {}
-        yield transition
-        transition.store_result(number)
+    with matter_transaction(number, permission, by=by, now=now, key=key) as locked:
+        if str(locked.matter.holder.uuid) not in by.groups and gate.has_permission(by, "answer", locked.matter):
+            locked.writer.on_behalf_of = f"unit:{locked.matter.holder.uuid}"
+            locked.relayed = relayed.build_payload(now) if relayed else {}
+        yield locked
+        locked.store_result(number)
 
 
-def _store_public_photos(transition: MatterTransaction, photos: Sequence[Photo], role: str) -> list[str]:
+def _store_public_photos(locked: MatterTransaction, photos: Sequence[Photo], role: str) -> list[str]:
     """Attach photos to the matter as public files and return their SHA-256 hashes."""
-    kept = [
+    stored = [
         attachments.create_attachment(
-            transition.matter.thread,
+            locked.matter.thread,
             photo.data,
             role=role,
             audience=Attachment.PUBLIC,
             caption=photo.caption.strip()[:200],
-            now=transition.writer.now,
+            now=locked.writer.now,
         )
         for photo in photos
     ]
-    return [row.sha256 for row in kept]
+    return [row.sha256 for row in stored]
 
 
-def _require_text(text: str, why: str) -> str:
+def _require_text(text: str, error_message: str) -> str:
     if not text.strip():
-        raise Refusal(why)
+        raise Refusal(error_message)
     return text.strip()
 
 
 def accept_matter(
-    *, number: str, by: Viewer, now: datetime, text: str = "", told: RelayedAnswer | None = None
+    *, number: str, by: Viewer, now: datetime, text: str = "", relayed: RelayedAnswer | None = None
 ) -> Matter:
     """Record that the assigned unit accepts responsibility for a matter."""
-    with _lock_matter_for_unit(number, by, now, told=told) as transition:
-        transition.apply_entry("accepted", {"text": text.strip()})
-        return transition.save_and_notify()
+    with _lock_matter_for_unit(number, by, now, relayed=relayed) as locked:
+        locked.apply_entry("accepted", {"text": text.strip()})
+        return locked.save_and_notify()
 
 
-def decline_matter(*, number: str, reason: str, by: Viewer, now: datetime, told: RelayedAnswer | None = None) -> Matter:
+def decline_matter(
+    *, number: str, reason: str, by: Viewer, now: datetime, relayed: RelayedAnswer | None = None
+) -> Matter:
     """Decline a matter with a reason; it returns to the sub-district office at once and its deadline stays."""
-    why = _require_text(reason, _("请写明为什么不归你们管，最好说出该找谁。"))
-    with _lock_matter_for_unit(number, by, now, told=told) as transition:
+    clean_reason = _require_text(reason, _("请写明为什么不归你们管，最好说出该找谁。"))
+    with _lock_matter_for_unit(number, by, now, relayed=relayed) as locked:
         office = get_subdistrict_office()
         # The sub-district office is the last resort: there is nobody to return the matter to.
-        if transition.matter.holder_id == office.pk:
+        if locked.matter.holder_id == office.pk:
             raise Refusal(_("街道办是兜底的，不能再退回。"))
-        transition.apply_entry("declined", {"reason": why, "back_to": str(office.uuid), "back_to_name": office.name})
-        return transition.save_and_notify()
+        locked.apply_entry(
+            "declined", {"reason": clean_reason, "back_to": str(office.uuid), "back_to_name": office.name}
+        )
+        return locked.save_and_notify()
 
 
 def make_commitment(
-    *, number: str, what: str, due: date, by: Viewer, now: datetime, key: str = "", told: RelayedAnswer | None = None
+    *, number: str, what: str, due: date, by: Viewer, now: datetime, key: str = "", relayed: RelayedAnswer | None = None
 ) -> Matter:
     """Record a unit's commitment to do something by a date; the same wording again reschedules that commitment.
 
     A date beyond the response class's limit counts only once the community agrees; until then the latest
     permitted date applies.
     """
-    said = _require_text(what, _("请写明承诺办什么。"))[:300]
-    with _lock_matter_for_unit(number, by, now, key, told=told) as transition:
-        if transition.is_replay:
-            return transition.matter
-        commitments.add_or_reschedule_commitment(transition, what=said, due=due, now=now)
-        return transition.save_and_notify()
+    clean_text = _require_text(what, _("请写明承诺办什么。"))[:300]
+    with _lock_matter_for_unit(number, by, now, key, relayed=relayed) as locked:
+        if locked.is_replay:
+            return locked.matter
+        commitments.add_or_reschedule_commitment(locked, what=clean_text, due=due, now=now)
+        return locked.save_and_notify()
 
 
 def propose_commitment_date(
@@ -122,39 +132,37 @@ def propose_commitment_date(
 
     A reason is required. Without `commitment`, the one that is due last is meant.
     """
-    why = _require_text(text, _("请写明延期的原因。"))
-    with _lock_matter_for_unit(number, by, now, key, "owe") as transition:
-        if transition.is_replay:
-            return transition.matter
+    clean_reason = _require_text(text, _("请写明延期的原因。"))
+    with _lock_matter_for_unit(number, by, now, key, "owe") as locked:
+        if locked.is_replay:
+            return locked.matter
         commitments.reschedule_commitment(
-            transition, commitments.get_commitment_to_reschedule(transition, commitment, by), due, why, now
+            locked, commitments.get_commitment_to_reschedule(locked, commitment, by), due, clean_reason, now
         )
-        return transition.save_and_notify()
+        return locked.save_and_notify()
 
 
 def set_next_milestone(
-    *, number: str, text: str, due: date, by: Viewer, now: datetime, key: str = "", told: RelayedAnswer | None = None
+    *, number: str, text: str, due: date, by: Viewer, now: datetime, key: str = "", relayed: RelayedAnswer | None = None
 ) -> Matter:
     """Mark a matter as planned and record its next milestone with a due date.
 
     The community must agree to a date beyond the response class's limit, to a later date for the same
     milestone, and to any date after a missed milestone.
     """
-    what = _require_text(text, _("请写明下一步是什么。"))[:300]
-    with _lock_matter_for_unit(number, by, now, key, told=told) as transition:
-        if transition.is_replay:
-            return transition.matter
-        fact, last = (
-            {"text": what, "due": clean_due_date(due, now)},
-            commitments.compute_latest_unapproved_date(transition, now),
-        )
-        state = transition.state
-        if state.own_due is not None and state.milestone and commitments.is_same_wording(state.milestone, what):
-            last = min(last, to_deadline_day(state.own_due))
-        if due > last:
-            fact["until"] = last.isoformat()
-        transition.apply_entry("milestone", fact)
-        return transition.save_and_notify()
+    clean_text = _require_text(text, _("请写明下一步是什么。"))[:300]
+    with _lock_matter_for_unit(number, by, now, key, relayed=relayed) as locked:
+        if locked.is_replay:
+            return locked.matter
+        payload = {"text": clean_text, "due": clean_due_date(due, now)}
+        latest_allowed = commitments.compute_latest_unapproved_date(locked, now)
+        state = locked.state
+        if state.own_due is not None and state.milestone and commitments.is_same_wording(state.milestone, clean_text):
+            latest_allowed = min(latest_allowed, to_deadline_day(state.own_due))
+        if due > latest_allowed:
+            payload["until"] = latest_allowed.isoformat()
+        locked.apply_entry("milestone", payload)
+        return locked.save_and_notify()
 
 
 def report_matter_progress(
@@ -165,16 +173,16 @@ def report_matter_progress(
     Raises
     ------
     BadFile
-        A photo cannot be kept.
+        A photo is invalid.
     """
-    what = _require_text(text, _("请写一句进展。"))
-    with _lock_matter_for_unit(number, by, now, key, "owe") as transition:
-        if not transition.is_replay:
-            transition.apply_entry(
-                "progress", {"text": what, "photos": _store_public_photos(transition, photos, "before")}
+    clean_text = _require_text(text, _("请写一句进展。"))
+    with _lock_matter_for_unit(number, by, now, key, "owe") as locked:
+        if not locked.is_replay:
+            locked.apply_entry(
+                "progress", {"text": clean_text, "photos": _store_public_photos(locked, photos, "before")}
             )
-            transition.save_and_notify()
-        return transition.matter
+            locked.save_and_notify()
+        return locked.matter
 
 
 def deliver_commitment(
@@ -190,83 +198,93 @@ def deliver_commitment(
 ) -> Matter:
     """Mark a commitment as delivered, with photos; after the last one the speakers are asked to evaluate.
 
-    `without_photo` says that none was forgotten: there is nothing to show.
+    `without_photo` confirms that there is nothing to photograph.
 
     Raises
     ------
     BadFile
-        A photo cannot be kept.
+        A photo is invalid.
     """
-    what = _require_text(text, _("请写明办成了什么样。"))
+    clean_text = _require_text(text, _("请写明办成了什么样。"))
     if not (photos or without_photo):
         raise Refusal(_("请附上照片或单据。没有可拍的，勾上“不附照片”。"))
-    with _lock_matter_for_unit(number, by, now, key, "owe") as transition:
-        if transition.is_replay:
-            return transition.matter
-        owed = Commitment.objects.select_related("owner").filter(uuid=commitment, matter=transition.matter).first()
-        if owed is not None and str(owed.owner.uuid) not in by.groups:
-            if not gate.has_permission(by, "answer", transition.matter):
-                raise Refusal(_("这一项是%(unit)s承诺的，由他们来办结。") % {"unit": owed.owner.title})
-            transition.writer.on_behalf_of = f"unit:{owed.owner.uuid}"
-        window = compute_response_deadline(EVALUATION_WINDOW, now, rung=True)
-        kept = _store_public_photos(transition, photos, "after")
-        transition.apply_entry(
+    with _lock_matter_for_unit(number, by, now, key, "owe") as locked:
+        if locked.is_replay:
+            return locked.matter
+        commitment_row = (
+            Commitment.objects.select_related("owner").filter(uuid=commitment, matter=locked.matter).first()
+        )
+        if commitment_row is not None and str(commitment_row.owner.uuid) not in by.groups:
+            if not gate.has_permission(by, "answer", locked.matter):
+                raise Refusal(_("这一项是%(unit)s承诺的，由他们来办结。") % {"unit": commitment_row.owner.title})
+            locked.writer.on_behalf_of = f"unit:{commitment_row.owner.uuid}"
+        window_ends = compute_response_deadline(EVALUATION_WINDOW, now, rung=True)
+        photo_hashes = _store_public_photos(locked, photos, "after")
+        locked.apply_entry(
             "delivered",
-            {"id": str(commitment), "text": what, "photos": kept, "window_ends": window.isoformat(), **NEAREST},
+            {
+                "id": str(commitment),
+                "text": clean_text,
+                "photos": photo_hashes,
+                "window_ends": window_ends.isoformat(),
+                **NEAREST,
+            },
         )
         Commitment.objects.filter(uuid=commitment).update(delivered_at=now)
         publish_event(CommitmentDelivered(number, str(commitment), now))
-        if not transition.state.open_promises:
+        if not locked.state.open_promises:
             publish_event(MatterDelivered(number, now))
-        return transition.save_and_notify()
+        return locked.save_and_notify()
 
 
 def explain_cannot_be_done(*, number: str, text: str, ground: str, by: Viewer, now: datetime) -> Matter:
     """Record why a matter cannot be resolved, and on what ground; its speakers may object."""
-    why = _require_text(text, _("请用大白话说明为什么办不了。"))
-    law = _require_text(ground, _("请写明依据：哪条规定，或者什么实际情况。"))
-    with _lock_matter_for_unit(number, by, now) as transition:
-        window = compute_response_deadline(EVALUATION_WINDOW, now, rung=True)
-        transition.apply_entry("explained", {"text": why, "ground": law, "window_ends": window.isoformat()})
-        Commitment.objects.filter(matter=transition.matter, delivered_at__isnull=True, dropped_at__isnull=True).update(
+    clean_reason = _require_text(text, _("请用大白话说明为什么办不了。"))
+    clean_ground = _require_text(ground, _("请写明依据：哪条规定，或者什么实际情况。"))
+    with _lock_matter_for_unit(number, by, now) as locked:
+        window_ends = compute_response_deadline(EVALUATION_WINDOW, now, rung=True)
+        locked.apply_entry(
+            "explained", {"text": clean_reason, "ground": clean_ground, "window_ends": window_ends.isoformat()}
+        )
+        Commitment.objects.filter(matter=locked.matter, delivered_at__isnull=True, dropped_at__isnull=True).update(
             dropped_at=now
         )
-        return transition.save_and_notify()
+        return locked.save_and_notify()
 
 
 def reply_to_evaluation(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> Matter:
     """Publish a unit's reply to the evaluations; a unit that held the matter before escalation may reply too."""
-    what = _require_text(text, _("请写下答复。"))
-    with matter_transaction(number, None, by=by, now=now, key=key) as transition:
-        formerly = by.groups & transition.state.owners
-        if not formerly:
-            gate.require_permission(by, "answer", transition.matter)
-        unit = Group.objects.get(uuid=min(formerly)) if formerly else transition.matter.holder
+    clean_text = _require_text(text, _("请写下答复。"))
+    with matter_transaction(number, None, by=by, now=now, key=key) as locked:
+        involved_units = by.groups & locked.state.owners
+        if not involved_units:
+            gate.require_permission(by, "answer", locked.matter)
+        unit = Group.objects.get(uuid=min(involved_units)) if involved_units else locked.matter.holder
         if str(unit.uuid) not in by.groups:
-            transition.writer.on_behalf_of = f"unit:{unit.uuid}"
-        if transition.is_replay:
-            return transition.matter
-        if by.can("voice.read", transition.matter.place_path):  # a unit must not learn a name by trying it
-            forbid_naming_matter_callers(transition.matter.pk, what)
-        transition.apply_entry("replied", {"text": what, "unit": unit.name})
-        return transition.save_and_notify()
+            locked.writer.on_behalf_of = f"unit:{unit.uuid}"
+        if locked.is_replay:
+            return locked.matter
+        if by.can("voice.read", locked.matter.place_path):  # staff only: a refusal would reveal the name to a unit
+            forbid_naming_matter_callers(locked.matter.pk, clean_text)
+        locked.apply_entry("replied", {"text": clean_text, "unit": unit.name})
+        return locked.save_and_notify()
 
 
 def request_call_to_speaker(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> CallRequest:
     """Ask the service counter to contact a matter's speaker for the unit."""
-    what = _require_text(text, _("请写明要问什么、什么时候方便。"))[:300]
-    with _lock_matter_for_unit(number, by, now, key) as transition:
-        wanted = (
-            CallRequest.objects.filter(matter=transition.matter, text=what).order_by("-pk").first()
-            if transition.is_replay
+    clean_text = _require_text(text, _("请写明要问什么、什么时候方便。"))[:300]
+    with _lock_matter_for_unit(number, by, now, key) as locked:
+        earlier_request = (
+            CallRequest.objects.filter(matter=locked.matter, text=clean_text).order_by("-pk").first()
+            if locked.is_replay
             else None
         )
-        if wanted is not None:
-            return wanted
-        transition.apply_entry("call_wanted", {})
-        transition.save_and_notify()
+        if earlier_request is not None:
+            return earlier_request
+        locked.apply_entry("call_wanted", {})
+        locked.save_and_notify()
         return CallRequest.objects.create(
-            matter=transition.matter, unit=transition.matter.holder, text=what, asked_at=now
+            matter=locked.matter, unit=locked.matter.holder, text=clean_text, asked_at=now
         )
 
 
@@ -280,10 +298,12 @@ def find_acceptance_undo_deadline(matter: Matter, viewer: Viewer, now: datetime)
 
     The register is read only for a matter that has just changed.
     """
-    fresh = matter.phase == rules.Phase.ACCEPTED and undo_window.find_undo_deadline(matter.thread.changed_at, now)
+    just_accepted = matter.phase == rules.Phase.ACCEPTED and undo_window.find_undo_deadline(
+        matter.thread.changed_at, now
+    )
     state = (
         rules.fold_matter_entries(load_thread_entries(matter.thread))
-        if fresh and gate.has_permission(viewer, "answer", matter)
+        if just_accepted and gate.has_permission(viewer, "answer", matter)
         else None
     )
     return (
@@ -295,19 +315,19 @@ def find_acceptance_undo_deadline(matter: Matter, viewer: Viewer, now: datetime)
 
 def undo_acceptance(*, number: str, by: Viewer, now: datetime) -> int:
     """Undo a matter's acceptance and return how many speakers, already notified of it, get a correction."""
-    with matter_transaction(number, "answer", by=by, now=now) as transition:
-        matter, state = transition.matter, transition.state
-        at = undo_window.require_undo_window(state.acceptance.at if state.acceptance else None, now)
+    with matter_transaction(number, "answer", by=by, now=now) as locked:
+        matter, state = locked.matter, locked.state
+        accepted_at = undo_window.require_undo_window(state.acceptance.at if state.acceptance else None, now)
         require(_may_undo_acceptance(state, by), _("这是单位自己签收的，要由他们自己撤回。"))
         if state.holder not in by.groups:
-            transition.writer.on_behalf_of = f"unit:{state.holder}"
-        names = {"title": matter.title, "unit": matter.holder.name}
-        transition.apply_entry(ACCEPTANCE_UNDONE, {"unit": matter.holder.name})
-        transition.save_and_notify()
+            locked.writer.on_behalf_of = f"unit:{state.holder}"
+        params = {"title": matter.title, "unit": matter.holder.name}
+        locked.apply_entry(ACCEPTANCE_UNDONE, {"unit": matter.holder.name})
+        locked.save_and_notify()
         with translation.override("zh-hans"):
-            text = _("“%(title)s”：刚才记错了，%(unit)s还没有答应。事情还在办，时限不变。") % names
+            text = _("“%(title)s”：刚才记错了，%(unit)s还没有答应。事情还在办，时限不变。") % params
         return retracting.retract_notifications(
-            retracting.list_notifications_created_at(number, at), text=text, now=now
+            retracting.list_notifications_created_at(number, accepted_at), text=text, now=now
         )
 
 
@@ -315,31 +335,31 @@ def propose_handover(*, number: str, unit: Group, text: str, by: Viewer, now: da
     """Ask another unit to take a matter over; until it agrees, the holder stays responsible and the clock runs."""
     if not unit.answers or unit.ended_on is not None:
         raise Refusal(_("%(unit)s 现在不承接事项，请另选一家。") % {"unit": unit.title})
-    with matter_transaction(number, "answer", by=by, now=now, key=key) as transition:
-        if transition.is_replay:
-            return transition.matter
-        holder = transition.matter.holder
+    with matter_transaction(number, "answer", by=by, now=now, key=key) as locked:
+        if locked.is_replay:
+            return locked.matter
+        holder = locked.matter.holder
         if str(holder.uuid) not in by.groups:
-            transition.writer.on_behalf_of = f"unit:{holder.uuid}"
-        fact = {"to": str(unit.uuid), "to_name": unit.name, "holder_name": holder.name, "text": text.strip()[:300]}
-        transition.apply_entry("handover_proposed", fact)
-        transition.store_result(number)
-        return transition.save_and_notify()
+            locked.writer.on_behalf_of = f"unit:{holder.uuid}"
+        payload = {"to": str(unit.uuid), "to_name": unit.name, "holder_name": holder.name, "text": text.strip()[:300]}
+        locked.apply_entry("handover_proposed", payload)
+        locked.store_result(number)
+        return locked.save_and_notify()
 
 
 def answer_handover(*, number: str, agreed: bool, text: str, by: Viewer, now: datetime) -> Matter:
     """Accept or refuse a proposed handover; a refused matter stays with its present holder."""
-    with matter_transaction(number, None, by=by, now=now) as transition:
-        if not transition.state.handover:
+    with matter_transaction(number, None, by=by, now=now) as locked:
+        if not locked.state.handover:
             raise Refusal(_("没有人申请转派这个事项。"))
-        gate.require_permission(by, "take", transition.matter)
-        if transition.state.handover not in by.groups:
-            if transition.state.holder in by.groups:
+        gate.require_permission(by, "take", locked.matter)
+        if locked.state.handover not in by.groups:
+            if locked.state.holder in by.groups:
                 raise Refusal(_("要对方自己签收，转派的单位不能替它签收。"))
-            transition.writer.on_behalf_of = f"unit:{transition.state.handover}"
-        unit = Group.objects.filter(uuid=transition.state.handover).first()
+            locked.writer.on_behalf_of = f"unit:{locked.state.handover}"
+        unit = Group.objects.filter(uuid=locked.state.handover).first()
         if unit is None:
             raise Http404
-        fact = {"to": str(unit.uuid), "to_name": unit.name, "level": unit.level, "text": text.strip()[:300]}
-        transition.apply_entry("handover_accepted" if agreed else "handover_refused", fact)
-        return transition.save_and_notify()
+        payload = {"to": str(unit.uuid), "to_name": unit.name, "level": unit.level, "text": text.strip()[:300]}
+        locked.apply_entry("handover_accepted" if agreed else "handover_refused", payload)
+        return locked.save_and_notify()

@@ -53,12 +53,12 @@ def replace_mistyped_voice(*, number: str, record: Callable[[], Receipt], by: Vi
         wrong = lock_voice(number)
         if wrong.recorded_by != by.ref:
             raise Http404
-        slip = record()
-        anew = slip.voice.thread.number
+        receipt = record()
+        anew = receipt.voice.thread.number
         if wrong.thread.continues_in == anew:  # the same button pressed twice
-            return slip
+            return receipt
         if wrong.state != Voice.State.WAITING or wrong.slip_printed_at or wrong.confirmed_at:
             raise Refusal(_("这条已经印了回执，或者有人在办，不能重打。请点开编号，在“更多操作”里代反映人补充。"))
         close_waiting_voice(writer, wrong, Voice.State.WITHDRAWN, "withdrawn", {"anew": anew})
         writer.update_thread(wrong.thread, continues_in=anew)
-    return slip
+    return receipt

@@ -33,13 +33,8 @@ from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import Action
 
 ACTIONS_WITH_SAVED_REPLIES = ("reply", "report", "decline", "explain")  # saved replies are offered for these
-DATE_SETTING_ACTIONS = (
-    "promise",
-    "plan",
-    "propose",
-    "agree",
-    "pause",
-)  # these set a day that a hotline's deadline overrules
+# These set a date that a hotline's deadline overrules.
+DATE_SETTING_ACTIONS = ("promise", "plan", "propose", "agree", "pause")
 FREQUENT = ("urge", "reply", "ask", "report", "propose", "handover", "decline")
 Actions = dict[str, Action]
 
@@ -49,9 +44,10 @@ class MatterActions:
 
     def __init__(self, request: Request, matter: Matter, now: datetime) -> None:
         self.request, self.matter, self.viewer = request, matter, request.viewer
-        self.call: dict[str, Any] = {"number": matter.thread.number, "by": request.viewer, "now": now}
-        self.holds = str(matter.holder.uuid) in self.viewer.groups
-        self.for_unit = not self.holds and self.viewer.can("matter.open", matter.place_path)
+        # The keyword arguments that every action on a matter takes.
+        self.kwargs: dict[str, Any] = {"number": matter.thread.number, "by": request.viewer, "now": now}
+        self.is_holder = str(matter.holder.uuid) in self.viewer.groups
+        self.for_unit = not self.is_holder and self.viewer.can("matter.open", matter.place_path)
         self.unit_group = _("代单位录入") if self.for_unit else _("办理")
 
     def build_permitted_actions(self) -> Actions:
@@ -66,8 +62,8 @@ class MatterActions:
             ("matter.open", self._build_editing_actions),
         )
         actions: Actions = {}
-        for verb, build_group in groups:
-            if gate.has_permission(self.viewer, verb, self.matter):
+        for permission, build_group in groups:
+            if gate.has_permission(self.viewer, permission, self.matter):
                 actions |= build_group()
         if "accept" in actions or gate.has_permission(self.viewer, "take", self.matter):
             actions["take"] = self._build_handover_answer_action()
@@ -78,15 +74,16 @@ class MatterActions:
 
         def run_and_redirect(form: Any) -> str:
             action.run(form)
-            standing = find_matter_by_number(self.call["number"])
-            return "" if standing and gate.has_permission(self.viewer, "work", standing) else reverse("voice:unit")
+            matter = find_matter_by_number(self.kwargs["number"])
+            return "" if matter and gate.has_permission(self.viewer, "work", matter) else reverse("voice:unit")
 
-        limit, note = self.matter.ticket_due_at, action.note
-        if limit and name in DATE_SETTING_ACTIONS:
+        hotline_due, note = self.matter.ticket_due_at, action.note
+        if hotline_due and name in DATE_SETTING_ACTIONS:
             note = (
-                _("热线的时限是 %(day)s：更晚的日子和挂起都不改变它。") % {"day": format_deadline(limit)} + f" {note}"
+                _("热线的时限是 %(day)s：更晚的日子和挂起都不改变它。") % {"day": format_deadline(hotline_due)}
+                + f" {note}"
             )
-        done = replace(
+        wrapped = replace(
             action,
             note=note,
             frequent=name in FREQUENT,
@@ -94,11 +91,11 @@ class MatterActions:
             form=lambda *data: relayed_answers.add_relay_fields(action.form(*data), name, self.matter, self.viewer),
             success=action.success and _("已保存：%(what)s") % {"what": action.label},
         )
-        return with_saved_replies(self.request, done) if name in ACTIONS_WITH_SAVED_REPLIES else done
+        return with_saved_replies(self.request, wrapped) if name in ACTIONS_WITH_SAVED_REPLIES else wrapped
 
     def _bind_all_fields(self, action: Callable[..., object]) -> Callable[[Any], object]:
         """Return a callback that calls an action with all of a form's fields as keywords."""
-        return lambda form: action(**self.call, **form.cleaned_data)
+        return lambda form: action(**self.kwargs, **form.cleaned_data)
 
     def _bind_fields(
         self, action: Callable[..., object], *names: str, relayed: bool = False
@@ -107,17 +104,17 @@ class MatterActions:
 
         def call_with_fields(form: Any) -> object:
             data = form.cleaned_data
-            told = {"told": read_relayed_answer(data)} if relayed else {}
-            return action(**self.call, **{name: data[name] for name in names}, **told)
+            relayed_kwargs = {"relayed": read_relayed_answer(data)} if relayed else {}
+            return action(**self.kwargs, **{name: data[name] for name in names}, **relayed_kwargs)
 
         return call_with_fields
 
     def _build_supervision_actions(self) -> Actions:
         live, watched = self.matter.phase in LIVE, bool(getattr(self.matter, "watched", False))
-        follow, watch = partial(Action, group=_("跟进")), self._bind_all_fields(reminders.supervise_matter)
-        public = _("督办要求公开，到检查日期会列入街道的待办。")
+        follow_up, supervise = partial(Action, group=_("跟进")), self._bind_all_fields(reminders.supervise_matter)
+        note = _("督办要求公开，到检查日期会列入街道的待办。")
         return {
-            "urge": follow(
+            "urge": follow_up(
                 _("催办"),
                 self._bind_all_fields(reminders.urge_matter_holder),
                 UrgeForm,
@@ -125,9 +122,11 @@ class MatterActions:
                 icon="megaphone",
                 note=_("催办内容公开，会列入各承办单位的待办，直到单位回复。"),
             ),
-            "watch": follow(_("督办"), watch, SuperviseForm, offered=live and not watched, icon="eye", note=public),
-            "look": follow(_("继续督办"), watch, SuperviseForm, offered=live and watched, icon="eye", note=public),
-            "unwatch": follow(
+            "watch": follow_up(
+                _("督办"), supervise, SuperviseForm, offered=live and not watched, icon="eye", note=note
+            ),
+            "look": follow_up(_("继续督办"), supervise, SuperviseForm, offered=live and watched, icon="eye", note=note),
+            "unwatch": follow_up(
                 _("结束督办"),
                 self._bind_all_fields(reminders.end_matter_supervision),
                 EndSupervisionForm,
@@ -149,16 +148,16 @@ class MatterActions:
         return {"reply": reply}
 
     def _build_dispatch_actions(self) -> Actions:
-        matter, follow = self.matter, partial(Action, group=_("跟进"))
+        matter, follow_up = self.matter, partial(Action, group=_("跟进"))
         steers = matter.phase == Phase.RETURNED and gate.has_permission(self.viewer, reminders.STEER, matter)
 
         def review_extension(form: Any) -> None:
             matters.decide_extension_request(
-                **self.call, **{**form.cleaned_data, "agreed": form.cleaned_data["agreed"] == "yes"}
+                **self.kwargs, **{**form.cleaned_data, "agreed": form.cleaned_data["agreed"] == "yes"}
             )
 
         return {
-            "ask": follow(
+            "ask": follow_up(
                 _("重新派单") if matter.phase == Phase.ASKED else _("派单"),
                 self._bind_all_fields(matters.assign_matter_to_unit),
                 partial(matter_forms.build_assign_form, matter),
@@ -166,27 +165,27 @@ class MatterActions:
                 note=_("派单以后，单位会在自己的页面上看到，反映人会收到通知。办理时限不变。"),
                 icon="send",
             ),
-            "agree": follow(
+            "agree": follow_up(
                 _("审核延期"),
                 review_extension,
                 partial(matter_forms.build_review_form, matter),
-                offered=matter.proposal is not None and not self.holds,
+                offered=matter.proposal is not None and not self.is_holder,
                 note=_("审核意见公开，反映人会收到通知。已经发生的逾期仍然留在办理记录里。"),
                 intro="voice/extension_request.html",
                 fields="voice/extension_fields.html",
                 buttons="voice/extension_buttons.html",
                 icon="hourglass",
             ),
-            "pause": follow(
+            "pause": follow_up(
                 _("挂起（暂停计时）"),
                 self._bind_all_fields(deadlines.pause_matter_clock),
                 matter_handling.PauseForm,
-                offered=matter.phase in ANSWERING and matter.paused_until is None and not self.holds,
+                offered=matter.phase in ANSWERING and matter.paused_until is None and not self.is_holder,
                 note=_("理由和日期公开，到期自动恢复计时。"),
                 button=_("挂起"),
                 icon="pause",
             ),
-            "resume": follow(
+            "resume": follow_up(
                 _("恢复计时"),
                 self._bind_all_fields(deadlines.resume_matter_clock),
                 offered=matter.paused_until is not None,
@@ -197,21 +196,21 @@ class MatterActions:
 
     def _undo_acceptance(self, _form: Any) -> None:
         with refusal_as_message(self.request):
-            told = unit_actions.undo_acceptance(**self.call)
-            said = _("撤回了。已经听说的人，会再告诉一声。") if told else _("撤回了，还没有通知过反映的人。")
-            messages.success(self.request, said)
+            notified = unit_actions.undo_acceptance(**self.kwargs)
+            message = _("撤回了。已经听说的人，会再告诉一声。") if notified else _("撤回了，还没有通知过反映的人。")
+            messages.success(self.request, message)
 
     def _build_acceptance_actions(self) -> Actions:
-        matter, answer = self.matter, partial(Action, group=self.unit_group)
+        matter, unit_action = self.matter, partial(Action, group=self.unit_group)
 
         def save_commitment(form: Any) -> None:
             data = form.cleaned_data
             unit_actions.make_commitment(
-                **self.call, what=data["text"], due=data["due"], key=data["key"], told=read_relayed_answer(data)
+                **self.kwargs, what=data["text"], due=data["due"], key=data["key"], relayed=read_relayed_answer(data)
             )
 
         return {
-            "accept": answer(
+            "accept": unit_action(
                 _("签收"),
                 self._bind_fields(unit_actions.accept_matter, relayed=True),
                 offered=matter.phase == Phase.ASKED,
@@ -219,7 +218,7 @@ class MatterActions:
                 icon="check",
             ),
             "back": Action(_("撤回签收"), self._undo_acceptance, offered=False, success=""),
-            "promise": answer(
+            "promise": unit_action(
                 _("追加承诺") if matter.phase == Phase.PROMISED else _("承诺时限"),
                 save_commitment,
                 partial(matter_forms.build_promise_form, matter),
@@ -239,14 +238,14 @@ class MatterActions:
         }
 
     def _build_delivery_actions(self) -> Actions:
-        matter, answer = self.matter, partial(Action, group=self.unit_group)
+        matter, unit_action = self.matter, partial(Action, group=self.unit_group)
 
         def read_text_and_photos(form: Any) -> dict[str, Any]:
             data = form.cleaned_data
-            return {"text": data["text"], "photos": read_uploaded_photos(data), "key": data["key"], **self.call}
+            return {"text": data["text"], "photos": read_uploaded_photos(data), "key": data["key"], **self.kwargs}
 
         return {
-            "report": answer(
+            "report": unit_action(
                 _("反馈进展"),
                 lambda form: unit_actions.report_matter_progress(**read_text_and_photos(form)),
                 matter_handling.ProgressForm,
@@ -254,7 +253,7 @@ class MatterActions:
                 note=_("文字和照片公开，照片里的地点和相机信息会去掉。"),
                 icon="pencil-line",
             ),
-            "deliver": answer(
+            "deliver": unit_action(
                 _("办结"),
                 lambda form: unit_actions.deliver_commitment(
                     commitment=uuid.UUID(form.cleaned_data["commitment"]),
@@ -266,7 +265,7 @@ class MatterActions:
                 note=_("办结不等于解决：各项承诺都办结以后回访反映人，是否解决由他们确认。"),
                 icon="circle-check",
             ),
-            "propose": answer(
+            "propose": unit_action(
                 _("申请延期"),
                 self._bind_all_fields(unit_actions.propose_commitment_date),
                 partial(matter_forms.build_extension_form, matter),
@@ -277,9 +276,9 @@ class MatterActions:
         }
 
     def _build_defer_or_decline_actions(self) -> Actions:
-        matter, answer = self.matter, partial(Action, group=self.unit_group)
+        matter, unit_action = self.matter, partial(Action, group=self.unit_group)
         return {
-            "plan": answer(
+            "plan": unit_action(
                 _("列入计划"),
                 self._bind_fields(unit_actions.set_next_milestone, "text", "due", "key", relayed=True),
                 partial(matter_forms.build_plan_form, matter),
@@ -287,7 +286,7 @@ class MatterActions:
                 note=_("一时办不了的，写明下一步和日期。内容公开，事项仍算在办。"),
                 icon="clipboard-list",
             ),
-            "handover": answer(
+            "handover": unit_action(
                 _("转派"),
                 self._bind_all_fields(unit_actions.propose_handover),
                 partial(matter_forms.build_handover_form, matter),
@@ -295,17 +294,17 @@ class MatterActions:
                 note=_("对方签收以前，仍由原单位负责，办理时限不变。"),
                 icon="send",
             ),
-            "decline": answer(
+            "decline": unit_action(
                 _("退单"),
                 lambda form: unit_actions.decline_matter(
-                    **self.call, reason=form.cleaned_data["text"], told=read_relayed_answer(form.cleaned_data)
+                    **self.kwargs, reason=form.cleaned_data["text"], relayed=read_relayed_answer(form.cleaned_data)
                 ),
                 build_words_form(_("退单理由（公开）")),
                 offered=matter.phase in {Phase.ASKED, Phase.ACCEPTED},
                 note=_("退单后当天交给街道重新派单，办理时限不变。"),
                 icon="undo-2",
             ),
-            "explain": answer(
+            "explain": unit_action(
                 _("无法办理"),
                 self._bind_fields(unit_actions.explain_cannot_be_done, "text", "ground"),
                 matter_handling.ExplainForm,
@@ -319,9 +318,9 @@ class MatterActions:
     def _build_handover_answer_action(self) -> Action:
         def save_handover_answer(form: Any) -> None:
             data = form.cleaned_data
-            unit_actions.answer_handover(**self.call, agreed=data["agreed"] == "yes", text=data["text"])
+            unit_actions.answer_handover(**self.kwargs, agreed=data["agreed"] == "yes", text=data["text"])
 
-        own_offer = self.holds and self.matter.handover not in self.viewer.groups
+        own_offer = self.is_holder and self.matter.handover not in self.viewer.groups
         return Action(
             _("答复转派"),
             save_handover_answer,
@@ -333,12 +332,14 @@ class MatterActions:
         )
 
     def _build_editing_actions(self) -> Actions:
-        matter, tidy = self.matter, partial(Action, group=_("整理"))
-        merged, by, now = matter.phase == Phase.MERGED, self.viewer, self.call["now"]
+        matter, edit_action = self.matter, partial(Action, group=_("整理"))
+        merged, by, now = matter.phase == Phase.MERGED, self.viewer, self.kwargs["now"]
 
         def merge_into_other(form: Any) -> None:
             matter_merging.merge_matters(
-                **self.call, into=parse_register_number(form.cleaned_data["number"]), reason=form.cleaned_data["reason"]
+                **self.kwargs,
+                into=parse_register_number(form.cleaned_data["number"]),
+                reason=form.cleaned_data["reason"],
             )
 
         def unlink_voice(form: Any) -> None:
@@ -346,7 +347,7 @@ class MatterActions:
             linking.unlink_voice_from_matter(voice=voice, matter=matter.thread.number, reason=reason, by=by, now=now)
 
         return {
-            "edit": tidy(
+            "edit": edit_action(
                 _("编辑标题和说明"),
                 self._bind_all_fields(matters.edit_matter_text),
                 partial(matter_forms.build_edit_form, matter),
@@ -355,14 +356,14 @@ class MatterActions:
                 button=_("保存"),
                 icon="file-text",
             ),
-            "category": tidy(
+            "category": edit_action(
                 _("修改类别"),
                 self._bind_all_fields(categories.recategorise_matter),
                 partial(matter_handling.RecategoriseForm, initial={"category": matter.category}),
                 offered=not merged,
                 icon="layers",
             ),
-            "merge": tidy(
+            "merge": edit_action(
                 _("合并"),
                 merge_into_other,
                 partial(matter_forms.build_merge_form, matter),
@@ -370,14 +371,14 @@ class MatterActions:
                 note=_("这一件并入另一件一起办，以后还能取消合并。"),
                 icon="merge",
             ),
-            "unmerge": tidy(
+            "unmerge": edit_action(
                 _("取消合并"),
                 self._bind_all_fields(matter_merging.unmerge_matter),
                 matter_handling.PublicReasonForm,
                 offered=merged,
                 icon="split",
             ),
-            "split": tidy(
+            "split": edit_action(
                 _("拆分"),
                 self._bind_all_fields(matter_merging.split_matter),
                 partial(matter_forms.build_split_form, matter),
@@ -385,7 +386,7 @@ class MatterActions:
                 note=_("勾选的诉求另立一个事项，有自己的编号。"),
                 icon="split",
             ),
-            "unlink": tidy(
+            "unlink": edit_action(
                 _("移出一条诉求"),
                 unlink_voice,
                 partial(matter_forms.build_unlink_form, matter),

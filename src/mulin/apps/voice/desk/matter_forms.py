@@ -23,12 +23,14 @@ from mulin.core.groups.queries import list_units_for_place
 from mulin.core.i18n.language import format_short_date
 
 
-def _list_open_commitment_choices(matter: Matter, wanted: Callable[[Commitment], bool] = bool) -> list[tuple[str, str]]:
+def _list_open_commitment_choices(
+    matter: Matter, include: Callable[[Commitment], bool] = bool
+) -> list[tuple[str, str]]:
     """Return the current round's undelivered commitments, with their dates, as form choices."""
     return [
         (str(row.uuid), _("%(what)s（%(days)s）") % {"what": row.what, "days": row.staff_days})
         for row in list_matter_commitments(matter)
-        if row.round == matter.round and not (row.delivered_at or row.dropped_at) and wanted(row)
+        if row.round == matter.round and not (row.delivered_at or row.dropped_at) and include(row)
     ]
 
 
@@ -49,79 +51,79 @@ def _list_splittable_voices(matter: Matter) -> list[tuple[str, str]]:
     return [(row.thread.number, f"{row.thread.number} · {row.place.title} · {row.words.text[:40]}") for row in rows]
 
 
-def build_promise_form(matter: Matter, *sent: Any) -> forms.Form:
+def build_promise_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the form in which a unit commits to a due date (承诺时限)."""
-    return matter_handling.PromiseForm(*sent, rule=_describe_date_limit(matter))
+    return matter_handling.PromiseForm(*form_args, rule=_describe_date_limit(matter))
 
 
-def build_plan_form(matter: Matter, *sent: Any) -> forms.Form:
+def build_plan_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the form for marking a matter as planned (列入计划)."""
-    return matter_handling.PlanForm(*sent, rule=_describe_date_limit(matter))
+    return matter_handling.PlanForm(*form_args, rule=_describe_date_limit(matter))
 
 
-def build_deliver_form(matter: Matter, *sent: Any) -> forms.Form:
+def build_deliver_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the form for reporting a commitment as delivered (办结)."""
-    return matter_handling.DeliverForm(*sent, commitments=_list_open_commitment_choices(matter))
+    return matter_handling.DeliverForm(*form_args, commitments=_list_open_commitment_choices(matter))
 
 
-def build_extension_form(matter: Matter, *sent: Any) -> forms.Form:
+def build_extension_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the form for requesting a deadline extension (申请延期)."""
-    return matter_handling.RescheduleForm(*sent, commitments=_list_open_commitment_choices(matter))
+    return matter_handling.RescheduleForm(*form_args, commitments=_list_open_commitment_choices(matter))
 
 
-def build_review_form(matter: Matter, *sent: Any) -> forms.Form:
+def build_review_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the form for approving or refusing an extension (审核延期)."""
     return matter_handling.ReviewExtensionForm(
-        *sent, commitments=_list_open_commitment_choices(matter, lambda row: row.asks)
+        *form_args, commitments=_list_open_commitment_choices(matter, lambda row: row.asks)
     )
 
 
-def build_assign_form(matter: Matter, *sent: Any) -> forms.Form:
+def build_assign_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the form for assigning a matter (派单), suggesting the unit that the routes name."""
     units = list_units_for_place(matter.place_path)
-    found = routes.suggest_units(matter.place_path, [matter.category], units=units, day=timezone.localdate())
-    return matter_handling.AssignUnitForm(*sent, units=units, suggested=found[matter.category])
+    suggestions = routes.suggest_units(matter.place_path, [matter.category], units=units, day=timezone.localdate())
+    return matter_handling.AssignUnitForm(*form_args, units=units, suggested=suggestions[matter.category])
 
 
-def build_handover_form(matter: Matter, *sent: Any) -> forms.Form:
+def build_handover_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the form for handing a matter over to another unit (转派)."""
     return matter_handling.MatterHandoverForm(
-        *sent, units=[one for one in list_units_for_place(matter.place_path) if one != matter.holder]
+        *form_args, units=[unit for unit in list_units_for_place(matter.place_path) if unit != matter.holder]
     )
 
 
-def build_edit_form(matter: Matter, *sent: Any) -> forms.Form:
+def build_edit_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the form for editing a matter's title and description."""
-    form = matter_handling.EditMatterForm(*sent)
+    form = matter_handling.EditMatterForm(*form_args)
     form.initial = {**vars(matter), "based_on": matter.version}
     return form
 
 
-def build_merge_form(matter: Matter, *sent: Any) -> forms.Form:
+def build_merge_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the merge form (合并); it suggests similar matters for a new matter, otherwise a number is typed."""
-    text, path, own = f"{matter.title} {matter.description}", matter.place_path, matter.thread.number
-    new = matter.phase in {Phase.OPEN, Phase.ASKED, Phase.RETURNED}
-    near = (
-        find_similar_items(text, viewer=ANONYMOUS, path=path, now=timezone.now(), without=own, public=True)
-        if new
+    text, path, own_number = f"{matter.title} {matter.description}", matter.place_path, matter.thread.number
+    is_new = matter.phase in {Phase.OPEN, Phase.ASKED, Phase.RETURNED}
+    similar = (
+        find_similar_items(text, viewer=ANONYMOUS, path=path, now=timezone.now(), without=own_number, public=True)
+        if is_new
         else []
     )
-    choices = [(one.number, f"{one.number} · {one.row.title}") for one in near if isinstance(one.row, Matter)]
-    form = matter_handling.MergeForm(*sent, near=choices)
+    choices = [(item.number, f"{item.number} · {item.row.title}") for item in similar if isinstance(item.row, Matter)]
+    form = matter_handling.MergeForm(*form_args, near=choices)
     if matter.phase == Phase.PROMISED:
         form.fields["reason"].help_text = _("合并以后，这里的承诺不再跟踪。要保留，请把那一件并入这一件。")
     return form
 
 
-def build_unlink_form(matter: Matter, *sent: Any) -> forms.Form:
+def build_unlink_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the form for unlinking one voice from a matter."""
-    return matter_handling.UnlinkForm(*sent, voices=_list_splittable_voices(matter))
+    return matter_handling.UnlinkForm(*form_args, voices=_list_splittable_voices(matter))
 
 
-def build_split_form(matter: Matter, *sent: Any) -> forms.Form:
+def build_split_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the form for splitting voices off into a new matter (拆分)."""
-    initial, today = (
-        {"category": matter.category, "klass": matter.klass},
-        response_classes.list_response_class_choices(timezone.localdate()),
+    initial = {"category": matter.category, "klass": matter.klass}
+    classes = response_classes.list_response_class_choices(timezone.localdate())
+    return matter_handling.SplitForm(
+        *form_args, voices=_list_splittable_voices(matter), classes=classes, initial=initial
     )
-    return matter_handling.SplitForm(*sent, voices=_list_splittable_voices(matter), classes=today, initial=initial)

@@ -50,47 +50,47 @@ def _list_history_tabs(
     }
     shown = shown if shown in parts and parts[shown][1] else ""
     counts = {"": 0, "words": len(parts["words"][1]), "photos": sum(len(item.photos) for item in items)}
-    tabs = [(name, label, counts[name], name == shown) for name, (label, found) in parts.items() if found]
+    tabs = [(name, label, counts[name], name == shown) for name, (label, tab_items) in parts.items() if tab_items]
     return tabs if len(tabs) > 1 else [], parts[shown][1]
 
 
-def _build_matter_context(request: Request, matter: Matter, turn: NextStep, now: datetime) -> dict[str, Any]:
+def _build_matter_context(request: Request, matter: Matter, next_step: NextStep, now: datetime) -> dict[str, Any]:
     viewer = request.viewer
-    staff = viewer.can("voice.read", matter.place_path)
+    is_staff = viewer.can("voice.read", matter.place_path)
     voices, lines = list_linked_voices(matter), build_thread_history(matter.thread)
-    told = load_speaker_input(matter, staff=staff, voices=voices)
+    speaker_input = load_speaker_input(matter, staff=is_staff, voices=voices)
     items = [
-        *history.build_original_words_timeline(voices, staff=staff),
-        *history.build_entry_timeline(line for line in lines if not (staff and line.verb == "heard")),
-        *history.build_supplement_timeline(told.added, linked=staff),
+        *history.build_original_words_timeline(voices, staff=is_staff),
+        *history.build_entry_timeline(line for line in lines if not (is_staff and line.verb == "heard")),
+        *history.build_supplement_timeline(speaker_input.added, linked=is_staff),
     ]
     tabs, timeline = _list_history_tabs(history.sort_newest_first(items), request.GET.get("show", ""))
-    requests = [line for line in lines if line.verb in {"date_proposed", "milestone"}]
+    date_requests = [line for line in lines if line.verb in {"date_proposed", "milestone"}]
     promises = list_matter_commitments(matter)
     waiting = {str(row.uuid) for row in promises if row.asks}
-    asked = {line.facts["id"]: line for line in requests if line.facts.get("id") in waiting}
+    pending_requests = {line.facts["id"]: line for line in date_requests if line.facts.get("id") in waiting}
     return {
         "matter": matter,
-        "works_here": staff,
+        "works_here": is_staff,
         "status": get_staff_status(matter.phase, matter.outcome),
         "tags": list(list_matter_tags(matter)),
         "steps": build_progress_steps(matter, lines, now),
         "due": build_deadline_cell(matter.due_at, now),
         "follow_up_due": build_deadline_cell(matter.window_ends if matter.phase in JUDGING else None, now),
-        "turn": turn,
+        "turn": next_step,
         "tabs": tabs,
         "timeline": timeline,
-        "from_speakers": told,
+        "from_speakers": speaker_input,
         "promises": promises,
-        "extensions": list(history.build_entry_timeline(asked.values() or requests[-1:])),
+        "extensions": list(history.build_entry_timeline(pending_requests.values() or date_requests[-1:])),
         "handler": next((line.who for line in reversed(lines) if line.verb in {"opened", "asked"}), ""),
         "category": categories.get_category_name(matter.category),
         "klass": response_classes.describe_response_class(matter),
         "community": get_community_title(matter.place_path),
         "source": next((voice.staff_channel for voice in voices), ""),
-        "tickets": [voice for voice in voices if voice.ticket] if staff else [],
-        "speakers": _list_distinct_speakers(voices) if staff else [],
-        "joined": list_merged_threads(matter, voices) if staff else [],
+        "tickets": [voice for voice in voices if voice.ticket] if is_staff else [],
+        "speakers": _list_distinct_speakers(voices) if is_staff else [],
+        "joined": list_merged_threads(matter, voices) if is_staff else [],
         "back_until": unit_actions.find_acceptance_undo_deadline(matter, viewer, now),
         "today": to_local_date(now),
     }
@@ -109,10 +109,12 @@ def _list_follow_up_links(matter: Matter, viewer: Viewer) -> list[Link]:
     """Return a link to the follow-up form of each speaker whose evaluation the viewer may record."""
     if matter.phase not in JUDGING:
         return []
-    unasked = list_voices_awaiting_evaluation(viewer).filter(pk__in=matter.links.filter(undone_at=None).values("voice"))
+    awaiting = list_voices_awaiting_evaluation(viewer).filter(
+        pk__in=matter.links.filter(undone_at=None).values("voice")
+    )
     return [
         Link(_("登记回访"), reverse("voice:judge_desk", args=[voice.thread.number]), "phone")
-        for voice in list_voices_for_follow_up(viewer, matter, list(unasked[:50]))
+        for voice in list_voices_for_follow_up(viewer, matter, list(awaiting[:50]))
     ]
 
 
@@ -130,37 +132,37 @@ def _list_ticket_links(matter: Matter) -> list[Link]:
     ]
 
 
-def _serve_matter(request: Request, number: str, what: str, name: str) -> HttpResponse:
+def _serve_matter(request: Request, number: str, action_name: str, url_name: str) -> HttpResponse:
     viewer, now, matter = request.viewer, timezone.now(), find_matter_by_number(number)
     if matter is None or not gate.has_permission(viewer, "work", matter):
         raise Http404
     actions = MatterActions(request, matter, now).build_permitted_actions()
-    if what and (what in actions or request.method == "POST"):
-        set_requested_action(request, what)
+    if action_name and (action_name in actions or request.method == "POST"):
+        set_requested_action(request, action_name)
     follow_ups = _list_follow_up_links(matter, viewer)
-    turn = compute_next_step(matter, viewer, actions, now, rings=bool(follow_ups))
-    staff, tidy = name == "voice:matter_desk", _("整理") if "edit" in actions else _("跟进")
-    listed = Link(_("事项"), reverse("voice:desk", query={"state": "running"}))
+    progress = compute_next_step(matter, viewer, actions, now, rings=bool(follow_ups))
+    is_staff, menu_group = url_name == "voice:matter_desk", _("整理") if "edit" in actions else _("跟进")
+    list_link = Link(_("事项"), reverse("voice:desk", query={"state": "running"}))
     record = Record(
         title=matter.title,
         number=number,
-        url=reverse(name, args=[number]),
-        parent=listed if staff else Link(_("本单位事项"), reverse("voice:unit")),
+        url=reverse(url_name, args=[number]),
+        parent=list_link if is_staff else Link(_("本单位事项"), reverse("voice:unit")),
         template="voice/matter_desk.html",
-        group_post=number if staff else "",
+        group_post=number if is_staff else "",
         facts="voice/matter_side.html",
-        context=lambda: _build_matter_context(request, matter, turn, now),
+        context=lambda: _build_matter_context(request, matter, progress, now),
     )
     links = [
-        Link(_("打印派工单"), reverse("voice:carried", args=[number]), "printer", tidy, frequent=staff),
-        Link(_("预览公开页面"), reverse("voice:thread", args=[number]), "eye", tidy),
+        Link(_("打印派工单"), reverse("voice:carried", args=[number]), "printer", menu_group, frequent=is_staff),
+        Link(_("预览公开页面"), reverse("voice:thread", args=[number]), "eye", menu_group),
     ]
-    if staff and gate.has_permission(viewer, "matter.open", matter):
+    if is_staff and gate.has_permission(viewer, "matter.open", matter):
         links += _list_ticket_links(matter)
-    next_step: str | Link = follow_ups[0] if turn.step == FOLLOW_UP else turn.step
+    next_step: str | Link = follow_ups[0] if progress.step == FOLLOW_UP else progress.step
     if matter.merged_into:
-        there = reverse(name if staff else "voice:thread", args=[matter.merged_into])
-        next_step = Link(_("打开合并后的事项"), there, "arrow-right")
+        merged_url = reverse(url_name if is_staff else "voice:thread", args=[matter.merged_into])
+        next_step = Link(_("打开合并后的事项"), merged_url, "arrow-right")
     return serve_record(request, record, actions, next_step=next_step, links=links)
 
 

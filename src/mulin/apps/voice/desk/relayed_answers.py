@@ -22,21 +22,21 @@ AnyForm = TypeVar("AnyForm", bound=forms.BaseForm)
 
 def _list_unit_contact_choices(matter: Matter) -> list[tuple[str, Any]]:
     """Return the holding unit's accounts and the generic roles as choices, cached on the matter instance."""
-    known = vars(matter)
-    if "speaking_for_it" not in known:
+    cache = vars(matter)
+    if "speaking_for_it" not in cache:
         rows = Login.objects.filter(group=matter.holder, is_active=True).order_by("display_name", "pk")
         staff = [(f"login:{uuid}", name) for uuid, name in rows.values_list("uuid", "display_name")[:20]]
-        known["speaking_for_it"] = [("", _("请选")), *staff, *UNIT_ROLES.items()]
-    return list(known["speaking_for_it"])
+        cache["speaking_for_it"] = [("", _("请选")), *staff, *UNIT_ROLES.items()]
+    return list(cache["speaking_for_it"])
 
 
-def add_relay_fields(form: AnyForm, code: str, matter: Matter, viewer: Viewer) -> AnyForm:
+def add_relay_fields(form: AnyForm, action_name: str, matter: Matter, viewer: Viewer) -> AnyForm:
     """Add fields for who in the unit answered, and when, if a worker acts for another unit.
 
     The committee counts as the worker's own unit. A form submitted without these fields is left unchanged.
     """
-    own = str(matter.holder.uuid) in viewer.groups or matter.holder.kind == GroupKind.COMMITTEE
-    if code in RELAYABLE_ACTIONS and not own and (not form.is_bound or "told_by" in form.data):
+    is_own_unit = str(matter.holder.uuid) in viewer.groups or matter.holder.kind == GroupKind.COMMITTEE
+    if action_name in RELAYABLE_ACTIONS and not is_own_unit and (not form.is_bound or "told_by" in form.data):
         form.fields["told_by"] = forms.ChoiceField(label=_("单位里谁说的"), choices=_list_unit_contact_choices(matter))
         form.fields["told_at"] = MomentField(label=_("什么时候说的"), initial=timezone.localtime)
     return form

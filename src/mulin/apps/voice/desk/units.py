@@ -55,15 +55,17 @@ def show_unit_home(request: Request) -> HttpResponse:
     groups = list_units_by_uuid(viewer.groups)
     units = tuple(row.pk for row in groups)
     rows = annotate_matter_list(list_unit_matters(units, past=any(request.GET.getlist("state"))))
-    narrow = (
+    scope = (
         replace(build_recent_months_scope(now, RATE_MONTHS), unit=str(groups[0].uuid))
         if groups
         else build_recent_months_scope(now, RATE_MONTHS)
     )
-    least = rates.get_minimum_sample_on(to_local_date(now))
+    minimum_sample = rates.get_minimum_sample_on(to_local_date(now))
     with pin_register_head(get_register_head()):
         counts = count_unit_matters(units, now=now)
-        three = get_cached_count(lambda: rates.compute_rates(narrow, now=now, least=least), narrow, least, now=now)
+        unit_rates = get_cached_count(
+            lambda: rates.compute_rates(scope, now=now, least=minimum_sample), scope, minimum_sample, now=now
+        )
     listing = Listing(
         title=_("本单位事项"),
         subtitle=groups[0].title if groups else "",
@@ -79,7 +81,8 @@ def show_unit_home(request: Request) -> HttpResponse:
         filters=[
             build_search_filter(),
             build_state_filter(
-                request, lambda one: match_unit_overdue(units, now) if one == "late" else match_matter_state(one, now)
+                request,
+                lambda state: match_unit_overdue(units, now) if state == "late" else match_matter_state(state, now),
             ),
             build_category_filter(request),
             DateFilter(_("受理日期"), "opened_at__date"),
@@ -89,7 +92,7 @@ def show_unit_home(request: Request) -> HttpResponse:
         empty=_("现在没有在办的事项"),
     )
     clocks = list_active_unit_matters(units).filter(due_at__gt=now).values_list("due_at", "clock_start")
-    offered, climbed = list_offered_and_escalated_matters(units=units, uuids=viewer.groups)
+    offered, escalated = list_offered_and_escalated_matters(units=units, uuids=viewer.groups)
     context = {
         "warnings": sum(classify_deadline(end, start=start, now=now) is DeadlineNearness.SOON for end, start in clocks),
         # Its own matters are the rows of this list.
@@ -97,10 +100,10 @@ def show_unit_home(request: Request) -> HttpResponse:
             task for task in tasks.list_open_tasks(viewer, now=now) if not task.kind.name.startswith("voice.unit_")
         ],
         "today": to_local_date(now),
-        "climbed": climbed,
+        "climbed": escalated,
         "offered": offered,
         "calls": list_unit_call_requests(units=units),
-        "three": three.list_rates_with_kinds(),
+        "three": unit_rates.list_rates_with_kinds(),
         "link": f"span={RATE_MONTHS}&unit={groups[0].uuid}" if groups else "",
     }
     return serve_list(request, listing, "voice/unit_home.html", context)
@@ -121,7 +124,7 @@ def submit_unit_voice(request: Request) -> HttpResponse:
         return form
 
     def record_unit_voice(form: UnitVoiceForm) -> str:
-        slip = intake.record_voice(
+        receipt = intake.record_voice(
             by=viewer,
             now=now,
             words=form.cleaned_data["text"],
@@ -132,8 +135,8 @@ def submit_unit_voice(request: Request) -> HttpResponse:
             photos=read_uploaded_photos(form.cleaned_data),
             key=form.cleaned_data["key"],
         )
-        said = _("已登记，编号 %(number)s。") % {"number": slip.voice.thread.number}
-        messages.success(request, said, extra_tags="draft-unit-say")
+        message = _("已登记，编号 %(number)s。") % {"number": receipt.voice.thread.number}
+        messages.success(request, message, extra_tags="draft-unit-say")
         return request.path
 
     subject = ActionSubject(

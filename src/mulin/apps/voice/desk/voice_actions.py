@@ -45,13 +45,15 @@ class VoiceActions:
         self.back = request.POST.get("back") or request.GET.get("back", "")
         self.waits = voice.state == Voice.State.WAITING
         self.may_open = gate.has_permission(self.viewer, "matter.open", voice)
-        self.compares = self.waits and self.may_open and voice.words.shredded_at is None
+        self.offers_suggestions = self.waits and self.may_open and voice.words.shredded_at is None
 
     @cached_property
     def together(self) -> list[Voice]:
         """Return the other voices that were ticked to become one matter with this voice."""
         numbers = (
-            read_ticked_numbers(self.request, "together") if self.compares and "together" in self.request.GET else []
+            read_ticked_numbers(self.request, "together")
+            if self.offers_suggestions and "together" in self.request.GET
+            else []
         )
         return (
             list(voices.list_ticked_voices(self.viewer, numbers, heaps=False).exclude(pk=self.voice.pk))
@@ -62,24 +64,26 @@ class VoiceActions:
     @cached_property
     def similar(self) -> Sequence[SimilarItem]:
         """Return the matters and voices similar to this voice, except voices with identical text."""
-        if not self.compares or self.together:
+        if not self.offers_suggestions or self.together:
             return []
         text = self.voice.words.text
-        near = find_similar_items(
+        items = find_similar_items(
             text, viewer=self.viewer, path=self.voice.place_path, now=self.now, without=self.number
         )
-        return [one for one in near if not (isinstance(one.row, Voice) and one.row.words.text == text)]
+        return [item for item in items if not (isinstance(item.row, Voice) and item.row.words.text == text)]
 
     @cached_property
     def same(self) -> int:
         """Return the number of other waiting voices with identical text."""
-        return voices.list_identical_voices(self.voice, self.viewer).count() if self.compares else 0
+        return voices.list_identical_voices(self.voice, self.viewer).count() if self.offers_suggestions else 0
 
     @cached_property
     def suggested(self) -> Sequence[CategorySuggestion]:
         """Return the categories suggested by the voice's words."""
         return (
-            categories.suggest_categories(self.voice.words.text) if self.compares and not self.voice.only_aloud else []
+            categories.suggest_categories(self.voice.words.text)
+            if self.offers_suggestions and not self.voice.only_aloud
+            else []
         )
 
     @cached_property
@@ -87,7 +91,7 @@ class VoiceActions:
         """Return the next voice's number if the worker is going through the list in turn."""
         return voices.find_next_waiting_number(self.voice, self.viewer) if self.back == IN_TURN else ""
 
-    def _find_next_url(self, otherwise: str) -> str:
+    def _find_next_url(self, default_url: str) -> str:
         """Return the URL of the next voice, or of the intake page or batch from which the worker came."""
         if self.back == IN_TURN:
             following = voices.find_next_waiting_number(self.voice, self.viewer)
@@ -98,68 +102,69 @@ class VoiceActions:
         try:
             return reverse("voice:stack", args=[UUID(self.back)])
         except ValueError:
-            return otherwise
+            return default_url
 
     def _wrap_triage_step(self, step: Callable[[dict[str, Any]], tuple[str, str]]) -> Callable[[Any], str]:
         """Wrap a step that ends a voice's waiting and returns a success message and a redirect URL."""
 
         def run_and_redirect(form: Any) -> str:
             try:
-                said, url = step(form.cleaned_data)
+                message, url = step(form.cleaned_data)
             except Http404 as missing:
                 raise Refusal(_("没有这个事项，请核对编号。")) from missing
             except Refusal as refusal:
                 if self.waits:
                     raise
                 raise Refusal(_("这一条同事刚处理过，您写的没有存。")) from refusal
-            messages.success(self.request, said, extra_tags=f"draft-open-{self.number}")
+            messages.success(self.request, message, extra_tags=f"draft-open-{self.number}")
             return self._find_next_url(url)
 
         return run_and_redirect
 
-    def _build_open_form(self, *sent: Any) -> OpenMatterForm:
+    def _build_open_form(self, *form_args: Any) -> OpenMatterForm:
         voice, today, units = self.voice, to_local_date(self.now), list_units_for_place(self.voice.place_path)
-        # The lamp is the business of the estate where it stands, wherever the speaker lives.
-        ground = voice.spot.path if voice.spot else voice.place_path
-        if not ground.startswith(voice.place_path):
-            units = list(dict.fromkeys([*list_units_for_place(ground), *units]))
+        # The problem's location decides which units are responsible, wherever the speaker lives.
+        location_path = voice.spot.path if voice.spot else voice.place_path
+        if not location_path.startswith(voice.place_path):
+            units = list(dict.fromkeys([*list_units_for_place(location_path), *units]))
         initial: dict[str, Any] = {
             "klass": "ordinary",
             "ask": OpenMatterForm.ROUTED,
             "where": get_public_place_name(voice),
         }
-        if filed := voice.posted.service_code if hasattr(voice, "posted") else voice.category:
-            initial["category"] = filed
+        if category := voice.posted.service_code if hasattr(voice, "posted") else voice.category:
+            initial["category"] = category
         initial["together"] = [row.thread.number for row in self.together]
-        rows = self.together or [one.row for one in self.similar if isinstance(one.row, Voice)]
+        candidates = self.together or [item.row for item in self.similar if isinstance(item.row, Voice)]
         form = OpenMatterForm(
-            *sent,
+            *form_args,
             units=units,
             classes=response_classes.list_response_class_choices(today),
-            routes=routes.suggest_units(ground, categories.get_current_category_names(), units=units, day=today),
+            routes=routes.suggest_units(location_path, categories.get_current_category_names(), units=units, day=today),
             near=[
-                (one.thread.number, f"{one.thread.number} · {one.place.title} · {one.words.text[:40]}") for one in rows
+                (item.thread.number, f"{item.thread.number} · {item.place.title} · {item.words.text[:40]}")
+                for item in candidates
             ],
             same=self.same,
             suggested=self.suggested,
             initial=initial,
         )
-        form.fields["title"].widget.attrs["autofocus"] = not sent
+        form.fields["title"].widget.attrs["autofocus"] = not form_args
         return form
 
     def _open_matter(self, data: dict[str, Any]) -> tuple[str, str]:
         best = self.suggested[0].code if self.suggested else ""
         matters.open_matter(number=self.number, by=self.viewer, now=self.now, suggested=best, **data)
-        said = _("已受理，编号仍是 %(number)s。") % {"number": self.number}
-        return said, reverse("voice:matter_desk", args=[self.number])
+        message = _("已受理，编号仍是 %(number)s。") % {"number": self.number}
+        return message, reverse("voice:matter_desk", args=[self.number])
 
     def _link_to_matter(self, data: dict[str, Any]) -> tuple[str, str]:
         into, by = parse_register_number(data["number"]), self.viewer
         linking.link_voice_to_matter(
             voice=self.number, matter=into, reason=data["reason"], same=data["same"], by=by, now=self.now
         )
-        said = _("%(number)s 已归入 %(into)s。") % {"number": self.number, "into": into}
-        return said, reverse("voice:matter_desk", args=[into])
+        message = _("%(number)s 已归入 %(into)s。") % {"number": self.number, "into": into}
+        return message, reverse("voice:matter_desk", args=[into])
 
     def _answer_directly(self, data: dict[str, Any]) -> tuple[str, str]:
         intake.answer_voice_directly(number=self.number, text=data["text"], by=self.viewer, now=self.now)
@@ -174,9 +179,9 @@ class VoiceActions:
         return _("已转给%(place)s，编号和时限不变。") % {"place": data["community"].title}, reverse("voice:pile")
 
     def _build_triage_actions(self) -> dict[str, Action]:
-        settle = partial(Action, offered=self.waits, success="", group=_("其他处理方式"))
+        triage_action = partial(Action, offered=self.waits, success="", group=_("其他处理方式"))
         refer_readers = _("反映人凭回执看得到。会写进公开台账，不要写反映人的名字和门牌。")
-        answer = settle(
+        answer = triage_action(
             pgettext("button", "当场答复"),
             self._wrap_triage_step(self._answer_directly),
             build_words_form(_("答复内容（不公开）"), _("反映人凭回执看得到。")),
@@ -184,7 +189,7 @@ class VoiceActions:
             icon="message-circle-heart",
             frequent=True,
         )
-        refer = settle(
+        refer = triage_action(
             _("转外部门"),
             self._wrap_triage_step(self._refer_elsewhere),
             build_words_form(_("转到哪里、找谁（不公开）"), refer_readers),
@@ -192,7 +197,7 @@ class VoiceActions:
             icon="log-out",
         )
         return {
-            "open": settle(
+            "open": triage_action(
                 _("受理"),
                 self._wrap_triage_step(self._open_matter),
                 self._build_open_form,
@@ -202,16 +207,16 @@ class VoiceActions:
                 icon="inbox",
                 draft=f"open-{self.number}",
             ),
-            "link": settle(
+            "link": triage_action(
                 _("归入已有事项"),
                 self._wrap_triage_step(self._link_to_matter),
-                lambda *sent: LinkVoiceForm(*sent, same=self.same),
+                lambda *form_args: LinkVoiceForm(*form_args, same=self.same),
                 frequent=True,
                 note=_("办理时限按最早的一条算；办结以后也回访这位反映人。"),
                 icon="merge",
             ),
             "answer": with_saved_replies(self.request, answer),
-            "elsewhere": settle(
+            "elsewhere": triage_action(
                 _("转其他社区"),
                 self._wrap_triage_step(self._transfer_to_community),
                 partial(TransferVoiceForm, communities=list_communities()),

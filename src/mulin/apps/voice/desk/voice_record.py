@@ -49,19 +49,19 @@ def _find_linked_matter(voice: Voice) -> Matter | None:
 
 
 def _build_voice_context(viewer: Viewer, voice: Voice, matter: Matter | None, now: datetime) -> dict[str, Any]:
-    stands = voice.state != Voice.State.MISTAKE  # else there is nobody to ring and no slip to hand out
+    is_valid = voice.state != Voice.State.MISTAKE  # a mistaken voice has nobody to call and no receipt
     lines = [line for line in build_thread_history(voice.thread, unabridged=True) if line.verb in VOICE_EVENT_TYPES]
     answer = read_direct_answer(voice) if voice.state == Voice.State.ANSWERED else ""
     lines = [replace(line, text=answer) if line.verb == "answered" else line for line in lines]
-    added = list_voice_supplements(voice, matter)
-    items = [*history.build_entry_timeline(lines), *history.build_supplement_timeline(added, linked=False)]
+    supplements = list_voice_supplements(voice, matter)
+    items = [*history.build_entry_timeline(lines), *history.build_supplement_timeline(supplements, linked=False)]
     return {
         "voice": voice,
         "matter": matter,
-        "records": stands and gate.has_permission(viewer, "voice.record", voice),
-        "rings": stands and bool(voice.telephone) and gate.has_permission(viewer, "voice.judge", voice),
+        "records": is_valid and gate.has_permission(viewer, "voice.record", voice),
+        "rings": is_valid and bool(voice.telephone) and gate.has_permission(viewer, "voice.judge", voice),
         "sent": describe_open311_data(voice),
-        "added": added,
+        "added": supplements,
         "timeline": history.sort_newest_first(items),
         "due": build_deadline_cell(voice.due_at, now),
         "reply": next(build_ticket_replies([voice])) if voice.ticket else None,
@@ -111,7 +111,9 @@ def _find_next_step(viewer: Viewer, voice: Voice) -> str | Link:
 
 def _list_other_triage_actions(actions: dict[str, Action], shown: str) -> list[tuple[str, object]]:
     return [
-        (name, one.label) for name, one in actions.items() if one.offered and name not in {shown, *NON_TRIAGE_ACTIONS}
+        (name, action.label)
+        for name, action in actions.items()
+        if action.offered and name not in {shown, *NON_TRIAGE_ACTIONS}
     ]
 
 
@@ -120,18 +122,24 @@ def show_voice(request: Request, number: str, what: str = "") -> HttpResponse:
     """Show a voice and its actions; when going through the list in turn, open the acceptance form (受理) at once."""
     viewer, now = request.viewer, timezone.now()
     voice = get_staff_voice_or_404(viewer, number)
-    ways = VoiceActions(request, voice, now)
-    actions = ways.build_permitted_actions()
+    voice_actions = VoiceActions(request, voice, now)
+    actions = voice_actions.build_permitted_actions()
     if what and (what in actions or request.method == "POST"):
         set_requested_action(request, what)
-    direct = ways.waits and ways.may_open and (ways.back == IN_TURN or "together" in request.GET)
-    name = get_requested_action(request) or ("open" if direct else "")
-    in_turn = {"in_turn": True, "back": IN_TURN, "following": ways.following} if ways.back == IN_TURN else {}
-    record = build_voice_record(
-        viewer, voice, now, ways=ways, other_ways=_list_other_triage_actions(actions, name), **in_turn
+    opens_at_once = (
+        voice_actions.waits and voice_actions.may_open and (voice_actions.back == IN_TURN or "together" in request.GET)
     )
-    if direct and name == "open":
-        return serve_action(request, record, actions[name], name)
+    action_name = get_requested_action(request) or ("open" if opens_at_once else "")
+    in_turn = (
+        {"in_turn": True, "back": IN_TURN, "following": voice_actions.following}
+        if voice_actions.back == IN_TURN
+        else {}
+    )
+    record = build_voice_record(
+        viewer, voice, now, ways=voice_actions, other_ways=_list_other_triage_actions(actions, action_name), **in_turn
+    )
+    if opens_at_once and action_name == "open":
+        return serve_action(request, record, actions[action_name], action_name)
     return serve_record(
         request, record, actions, next_step=_find_next_step(viewer, voice), links=_list_voice_links(viewer, voice)
     )

@@ -28,8 +28,8 @@ from mulin.core.refusals import Refusal, require
 NEAREST = {"clock": "nearest"}
 
 
-def _compute_commitment_deadline(state: MatterState, said: EntryData) -> datetime | None:
-    if said.payload.get("clock") == NEAREST["clock"]:
+def _compute_commitment_deadline(state: MatterState, entry: EntryData) -> datetime | None:
+    if entry.payload.get("clock") == NEAREST["clock"]:
         return state.nearest
     days = [promise.due for promise in state.open_promises]
     return end_of_day(max(days)) if days else state.due
@@ -41,57 +41,57 @@ def _replace_commitment(state: MatterState, changed: CommitmentState) -> MatterS
     )
 
 
-def _get_open_commitment(state: MatterState, said: EntryData) -> CommitmentState:
+def _get_open_commitment(state: MatterState, entry: EntryData) -> CommitmentState:
     for promise in state.open_promises:
-        if promise.id == said.payload["id"]:
+        if promise.id == entry.payload["id"]:
             return promise
     raise Refusal(_("这项承诺已经办结，或者没有这项承诺。"))
 
 
-def apply_commitment_made(state: MatterState, said: EntryData) -> MatterState:
+def apply_commitment_made(state: MatterState, entry: EntryData) -> MatterState:
     """Add a commitment with its due date to a matter's state."""
     require(state.phase in ANSWERING, _("现在不能承诺：这件事不在办理中。"))
-    fact = said.payload
+    payload = entry.payload
     after = replace(
         state,
         phase=Phase.PROMISED,
         promises=(
             *state.promises,
-            CommitmentState(fact["id"], fact["owner"], fact["what"], parse_entry_date(fact["due"])),
+            CommitmentState(payload["id"], payload["owner"], payload["what"], parse_entry_date(payload["due"])),
         ),
-        owners=state.owners | {fact["owner"]},
+        owners=state.owners | {payload["owner"]},
         milestone="",
     )
-    return replace(after, due=_compute_commitment_deadline(after, said))
+    return replace(after, due=_compute_commitment_deadline(after, entry))
 
 
-def apply_date_brought_forward(state: MatterState, said: EntryData) -> MatterState:
+def apply_date_brought_forward(state: MatterState, entry: EntryData) -> MatterState:
     """Move a commitment to an earlier date, which needs no approval."""
-    promise, day = _get_open_commitment(state, said), parse_entry_date(said.payload["due"])
+    promise, day = _get_open_commitment(state, entry), parse_entry_date(entry.payload["due"])
     require(day < promise.due, _("这一天不比原来的早。"))
     after = _replace_commitment(state, replace(promise, wanted=None).with_due_date(day))
-    return replace(after, due=_compute_commitment_deadline(after, said))
+    return replace(after, due=_compute_commitment_deadline(after, entry))
 
 
-def apply_extension_requested(state: MatterState, said: EntryData) -> MatterState:
+def apply_extension_requested(state: MatterState, entry: EntryData) -> MatterState:
     """Record a request for a later date; the deadline is unchanged until somebody else approves it."""
     require(state.phase is Phase.PROMISED and state.open_promises, _("还没有承诺，没有日子可改。"))
-    due = parse_entry_date(said.payload["due"])
-    if "id" not in said.payload:
+    due = parse_entry_date(entry.payload["due"])
+    if "id" not in entry.payload:
         require(due > max(promise.due for promise in state.open_promises), _("新的日子要比原来的晚。"))
         return replace(state, proposal=due)
-    promise = _get_open_commitment(state, said)
+    promise = _get_open_commitment(state, entry)
     require(due > promise.due, _("新的日子要比原来的晚。"))
     return replace(_replace_commitment(state, replace(promise, wanted=due)), proposal=None)
 
 
-def apply_extension_approved(state: MatterState, said: EntryData) -> MatterState:
+def apply_extension_approved(state: MatterState, entry: EntryData) -> MatterState:
     """Make the requested later date the due date of a commitment or plan."""
     require(state.asked_day, _("没有待审核的延期申请。"))
     if state.phase is Phase.PLANNED and state.proposal:
         return replace(state, due=end_of_day(state.proposal), proposal=None)
-    if "id" in said.payload:
-        promise = _get_open_commitment(state, said)
+    if "id" in entry.payload:
+        promise = _get_open_commitment(state, entry)
         day = promise.wanted or state.proposal
         if day is None:
             raise Refusal(_("没有待审核的延期申请。"))
@@ -105,29 +105,29 @@ def apply_extension_approved(state: MatterState, said: EntryData) -> MatterState
             ),
         )
     after = replace(after, proposal=None)
-    return replace(after, due=_compute_commitment_deadline(after, said))
+    return replace(after, due=_compute_commitment_deadline(after, entry))
 
 
-def apply_extension_refused(state: MatterState, said: EntryData) -> MatterState:
+def apply_extension_refused(state: MatterState, entry: EntryData) -> MatterState:
     """Drop the requested later date, keeping the promised one."""
     require(state.asked_day, _("没有待审核的延期申请。"))
-    if said.payload.get("id"):
-        state = _replace_commitment(state, replace(_get_open_commitment(state, said), wanted=None))
+    if entry.payload.get("id"):
+        state = _replace_commitment(state, replace(_get_open_commitment(state, entry), wanted=None))
     return replace(state, proposal=None)
 
 
-def apply_commitment_missed(state: MatterState, said: EntryData) -> MatterState:
+def apply_commitment_missed(state: MatterState, entry: EntryData) -> MatterState:
     """Make the earliest open commitment the deadline, even where the latest one had been."""
     require(state.phase is Phase.PROMISED, _("还没有承诺，没有日子可改。"))
-    return replace(state, due=_compute_commitment_deadline(state, said))
+    return replace(state, due=_compute_commitment_deadline(state, entry))
 
 
-def apply_commitment_delivered(state: MatterState, said: EntryData) -> MatterState:
+def apply_commitment_delivered(state: MatterState, entry: EntryData) -> MatterState:
     """Mark a commitment as delivered; after the last one the evaluation window opens."""
     require(state.phase is Phase.PROMISED, _("还没有承诺过，请先承诺时限。"))
-    after = _replace_commitment(state, replace(_get_open_commitment(state, said), delivered=True))
+    after = _replace_commitment(state, replace(_get_open_commitment(state, entry), delivered=True))
     if after.open_promises:
-        return replace(after, due=_compute_commitment_deadline(after, said))
+        return replace(after, due=_compute_commitment_deadline(after, entry))
     return replace(
         after,
         phase=Phase.DONE,
@@ -135,18 +135,18 @@ def apply_commitment_delivered(state: MatterState, said: EntryData) -> MatterSta
         proposal=None,
         **NO_PAUSE,
         judged={},
-        window_ends=parse_entry_datetime(said.payload["window_ends"]),
+        window_ends=parse_entry_datetime(entry.payload["window_ends"]),
     )
 
 
-def apply_commitment_released(state: MatterState, said: EntryData) -> MatterState:
+def apply_commitment_released(state: MatterState, entry: EntryData) -> MatterState:
     """Drop a commitment whose resolution was revoked; if no other is open, the holder must answer again."""
     require(state.phase is Phase.PROMISED, _("这项承诺已经办结，或者没有这项承诺。"))
-    gone = _get_open_commitment(state, said)
-    others = tuple(one for one in state.promises if one is not gone)
-    after = replace(state, promises=others, released=state.released | {gone.id})
+    released = _get_open_commitment(state, entry)
+    others = tuple(promise for promise in state.promises if promise is not released)
+    after = replace(state, promises=others, released=state.released | {released.id})
     if after.open_promises:
         return replace(after, due=after.nearest)
     return replace(
-        after, phase=Phase.ACCEPTED, due=parse_entry_datetime(said.payload["due"]), proposal=None, **NO_PAUSE
+        after, phase=Phase.ACCEPTED, due=parse_entry_datetime(entry.payload["due"]), proposal=None, **NO_PAUSE
     )

@@ -17,43 +17,45 @@ HANDOVER_PHASES = frozenset({Phase.ACCEPTED, Phase.PLANNED})
 
 
 def track_undoable_acceptance(
-    before: MatterState | None, after: MatterState, said: EntryData
+    before: MatterState | None, after: MatterState, entry: EntryData
 ) -> UndoableAcceptance | None:
     """Return the acceptance that can still be undone after one more entry, or None."""
-    if before is not None and said.verb in ACCEPTANCE_EVENT_TYPES:
-        relayed = said.on_behalf_of.startswith("unit:")
+    if before is not None and entry.verb in ACCEPTANCE_EVENT_TYPES:
+        relayed = entry.on_behalf_of.startswith("unit:")
         return UndoableAcceptance(
-            said.at, relayed, before.phase, before.holder, before.level, before.owners, before.handover
+            entry.at, relayed, before.phase, before.holder, before.level, before.owners, before.handover
         )
-    return after.acceptance if after.phase is Phase.ACCEPTED and said.verb not in UNDO_BLOCKING_EVENT_TYPES else None
+    return after.acceptance if after.phase is Phase.ACCEPTED and entry.verb not in UNDO_BLOCKING_EVENT_TYPES else None
 
 
-def apply_acceptance_undone(state: MatterState, _said: EntryData) -> MatterState:
+def apply_acceptance_undone(state: MatterState, _entry: EntryData) -> MatterState:
     """Restore a matter's state from before its acceptance; its clock never stopped."""
-    was = state.acceptance
-    if was is None:
+    acceptance = state.acceptance
+    if acceptance is None:
         raise Refusal(_("没有可以撤回的了：已经撤回过，或者后来又有了新的一步。"))
-    stood = replace(state, phase=was.phase, holder=was.holder, level=was.level, owners=was.owners)
-    return replace(stood, handover=was.handover, acceptance=None)
+    restored = replace(
+        state, phase=acceptance.phase, holder=acceptance.holder, level=acceptance.level, owners=acceptance.owners
+    )
+    return replace(restored, handover=acceptance.handover, acceptance=None)
 
 
-def apply_handover_proposed(state: MatterState, said: EntryData) -> MatterState:
+def apply_handover_proposed(state: MatterState, entry: EntryData) -> MatterState:
     """Record that another unit is asked to take a matter over; the holder is unchanged."""
     require(state.phase in HANDOVER_PHASES, _("已签收、还没有承诺的事项才能转派；没有签收的，请退单。"))
     require(not state.handover, _("已经在等另一家单位签收了。"))
-    require(said.payload["to"] != state.holder, _("这件事本来就在他们手上。"))
-    return replace(state, handover=said.payload["to"])
+    require(entry.payload["to"] != state.holder, _("这件事本来就在他们手上。"))
+    return replace(state, handover=entry.payload["to"])
 
 
-def apply_handover_accepted(state: MatterState, said: EntryData) -> MatterState:
+def apply_handover_accepted(state: MatterState, entry: EntryData) -> MatterState:
     """Make the other unit the matter's holder; the clock runs on."""
-    fact = said.payload
-    require(state.handover and fact["to"] == state.handover, _("没有人申请转派这个事项。"))
-    level, owners = max(state.level, fact["level"]), state.owners | {state.holder, fact["to"]}
-    return replace(state, phase=Phase.ACCEPTED, holder=fact["to"], level=level, owners=owners, handover="")
+    payload = entry.payload
+    require(state.handover and payload["to"] == state.handover, _("没有人申请转派这个事项。"))
+    level, owners = max(state.level, payload["level"]), state.owners | {state.holder, payload["to"]}
+    return replace(state, phase=Phase.ACCEPTED, holder=payload["to"], level=level, owners=owners, handover="")
 
 
-def apply_handover_refused(state: MatterState, said: EntryData) -> MatterState:  # noqa: ARG001
+def apply_handover_refused(state: MatterState, entry: EntryData) -> MatterState:  # noqa: ARG001
     """Clear a proposed handover; the matter stays with its holder."""
     require(state.handover, _("没有人申请转派这个事项。"))
     return replace(state, handover="")

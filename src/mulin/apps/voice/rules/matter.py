@@ -57,118 +57,120 @@ UNIT_ANSWER_EVENT_TYPES = frozenset(
 )
 
 
-def _apply_opened(_state: None, said: EntryData) -> MatterState:
-    fact = said.payload
+def _apply_opened(_state: None, entry: EntryData) -> MatterState:
+    payload = entry.payload
     return MatterState(
         phase=Phase.OPEN,
-        title=fact["title"],
-        klass=fact["class"],
-        holder=fact["holder"],
-        level=fact["level"],
-        due=parse_entry_datetime(fact["due"]),
-        clock_start=parse_entry_datetime(fact["clock_start"]),
-        voices=tuple(fact["voices"]),
-        same=fact.get("same", {}),
-        gone=frozenset(fact.get("gone", ())),
-        following=frozenset(fact.get("follow", ())),
-        category=fact["category"],
-        klass_from=parse_entry_date(fact["class_from"]) if "class_from" in fact else FIRST_RULES,
-        pause_limit=fact.get("pause_days"),
-        limits={voice: parse_entry_datetime(due) for voice, due in fact.get("limits", {}).items()},
+        title=payload["title"],
+        klass=payload["class"],
+        holder=payload["holder"],
+        level=payload["level"],
+        due=parse_entry_datetime(payload["due"]),
+        clock_start=parse_entry_datetime(payload["clock_start"]),
+        voices=tuple(payload["voices"]),
+        same=payload.get("same", {}),
+        gone=frozenset(payload.get("gone", ())),
+        following=frozenset(payload.get("follow", ())),
+        category=payload["category"],
+        klass_from=parse_entry_date(payload["class_from"]) if "class_from" in payload else FIRST_RULES,
+        pause_limit=payload.get("pause_days"),
+        limits={voice: parse_entry_datetime(due) for voice, due in payload.get("limits", {}).items()},
     )
 
 
-def _apply_voice_linked(state: MatterState, said: EntryData) -> MatterState:
-    voice = said.payload["voice"]
+def _apply_voice_linked(state: MatterState, entry: EntryData) -> MatterState:
+    voice = entry.payload["voice"]
     require(state.phase is not Phase.MERGED, _("这件事已经并入另一件，请到那一件去关联。"))
     require(
         state.phase is not Phase.CLOSED, _("这件事已经了结。还有问题的话，请另立一件，或请当时反映的人说“又坏了”。")
     )
     require(voice not in state.voices, _("这条诉求已经在这个事项里了。"))
-    start = min(state.clock_start, parse_entry_datetime(said.payload["recorded_at"]))
-    due = state.due  # the oldest voice governs the clock
-    if "due" in said.payload:
-        due = parse_entry_datetime(said.payload["due"]) if said.payload["due"] else due
+    start = min(state.clock_start, parse_entry_datetime(entry.payload["recorded_at"]))
+    due = state.due  # the deadline runs from the oldest voice
+    if "due" in entry.payload:
+        due = parse_entry_datetime(entry.payload["due"]) if entry.payload["due"] else due
         require(due is None or state.due is None or due <= state.due, _("归入一条诉求不能让时限变晚。"))
     # Entries without a `due` of their own move the deadline by the difference in start times.
     elif due is not None and state.phase in UNANSWERED:
         due -= state.clock_start - start
     after = replace(state, voices=(*state.voices, voice), clock_start=start, due=due)
-    after = tickets.set_hotline_deadline(after, voice, said.payload.get("limit", ""))
-    return speakers.mark_joined_voice(after, voice, said.payload)
+    after = tickets.set_hotline_deadline(after, voice, entry.payload.get("limit", ""))
+    return speakers.mark_joined_voice(after, voice, entry.payload)
 
 
-def _apply_speakers_marked(state: MatterState, said: EntryData) -> MatterState:
+def _apply_speakers_marked(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase in LIVE | JUDGING, _("这件事已经了结，当时怎么数的就怎么算。"))
-    return speakers.apply_speaker_marks(state, said.payload)
+    return speakers.apply_speaker_marks(state, entry.payload)
 
 
-def _apply_voice_unlinked(state: MatterState, said: EntryData) -> MatterState:
-    voice = said.payload["voice"]
+def _apply_voice_unlinked(state: MatterState, entry: EntryData) -> MatterState:
+    voice = entry.payload["voice"]
     require(voice in state.voices, _("这条诉求不在这个事项里。"))
     require(len(state.voices) > 1, _("一个事项至少要有一条诉求；要撤掉，请合并到另一个事项。"))
     require(
         # Otherwise unlinking could be used to remove a negative evaluation.
-        voice not in state.judged or "back_to" in said.payload,
+        voice not in state.judged or "back_to" in entry.payload,
         _("这位反映人已经评过了，不能单独移走，免得不满意的话被拿掉。要是当初合并错了，请取消合并。"),
     )
-    start, due = state.clock_start, state.due  # the oldest of those who stay governs again
-    if "clock_start" in said.payload:
-        start = parse_entry_datetime(said.payload["clock_start"])
-        due = parse_entry_datetime(said.payload["due"]) if "due" in said.payload else due
+    start, due = state.clock_start, state.due  # now runs from the oldest remaining voice
+    if "clock_start" in entry.payload:
+        start = parse_entry_datetime(entry.payload["clock_start"])
+        due = parse_entry_datetime(entry.payload["due"]) if "due" in entry.payload else due
         require(start >= state.clock_start and state.round == 1, _("移出一条诉求不能让时限变早。"))
-    stay = tuple(other for other in state.voices if other != voice)
-    return replace(state, voices=stay, clock_start=start, due=due)
+    remaining = tuple(other for other in state.voices if other != voice)
+    return replace(state, voices=remaining, clock_start=start, due=due)
 
 
-def _apply_recategorised(state: MatterState, said: EntryData) -> MatterState:
-    require(said.payload["category"] != state.category, _("已经是这个类别了。"))
-    return replace(state, category=said.payload["category"])
+def _apply_recategorised(state: MatterState, entry: EntryData) -> MatterState:
+    require(entry.payload["category"] != state.category, _("已经是这个类别了。"))
+    return replace(state, category=entry.payload["category"])
 
 
-def _apply_title_edited(state: MatterState, said: EntryData) -> MatterState:
-    return replace(state, title=said.payload["title"])
+def _apply_title_edited(state: MatterState, entry: EntryData) -> MatterState:
+    return replace(state, title=entry.payload["title"])
 
 
-def _apply_unit_assigned(state: MatterState, said: EntryData) -> MatterState:
+def _apply_unit_assigned(state: MatterState, entry: EntryData) -> MatterState:
     require(
         state.phase in {Phase.OPEN, Phase.ASKED, Phase.RETURNED, Phase.ACCEPTED, Phase.PLANNED},
         _("现在不能再派给别的单位：已经有单位签收，或者正在回访。"),
     )
-    fact = said.payload
-    return replace(state, phase=Phase.ASKED, holder=fact["to"], level=max(state.level, fact["level"]), milestone="")
+    payload = entry.payload
+    return replace(
+        state, phase=Phase.ASKED, holder=payload["to"], level=max(state.level, payload["level"]), milestone=""
+    )
 
 
-def _apply_accepted(state: MatterState, said: EntryData) -> MatterState:  # noqa: ARG001
+def _apply_accepted(state: MatterState, entry: EntryData) -> MatterState:  # noqa: ARG001
     require(state.phase in {Phase.ASKED, Phase.OPEN, Phase.RETURNED}, _("这个事项现在不在待签收状态。"))
     return replace(state, phase=Phase.ACCEPTED, owners=state.owners | {state.holder})
 
 
-def _apply_declined(state: MatterState, said: EntryData) -> MatterState:
+def _apply_declined(state: MatterState, entry: EntryData) -> MatterState:
     require(
         state.phase in {Phase.ASKED, Phase.ACCEPTED}, _("已经承诺的事项不能退单；请说明无法办理的理由，或申请延期。")
     )
-    return replace(state, phase=Phase.RETURNED, holder=said.payload["back_to"])
+    return replace(state, phase=Phase.RETURNED, holder=entry.payload["back_to"])
 
 
-def _apply_milestone_set(state: MatterState, said: EntryData) -> MatterState:
+def _apply_milestone_set(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase in ANSWERING, _("现在不能列入计划：这件事不在办理中。"))
     require(not state.open_promises, _("已经有承诺在办，不能改成列入计划；需要时请申请延期。"))
-    fact = said.payload
-    owners, due, asked = state.owners | {state.holder}, parse_entry_date(fact["due"]), state.proposal
-    if "until" in fact:  # a later day than the unit may set by itself
-        due, asked = parse_entry_date(fact["until"]), due
+    payload = entry.payload
+    owners, due, proposal = state.owners | {state.holder}, parse_entry_date(payload["due"]), state.proposal
+    if "until" in payload:  # a later day than the unit may set by itself
+        due, proposal = parse_entry_date(payload["until"]), due
     return replace(
-        state, phase=Phase.PLANNED, milestone=fact["text"], due=end_of_day(due), owners=owners, proposal=asked
+        state, phase=Phase.PLANNED, milestone=payload["text"], due=end_of_day(due), owners=owners, proposal=proposal
     )
 
 
-def _apply_progress_reported(state: MatterState, said: EntryData) -> MatterState:  # noqa: ARG001
+def _apply_progress_reported(state: MatterState, entry: EntryData) -> MatterState:  # noqa: ARG001
     require(state.phase in ANSWERING | {Phase.MEETING}, _("这件事不在办理中，不能记进展。"))
     return state
 
 
-def _apply_explained(state: MatterState, said: EntryData) -> MatterState:
+def _apply_explained(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase in ANSWERING, _("这件事不在办理中，不能说明办不了。"))
     return replace(
         state,
@@ -178,57 +180,57 @@ def _apply_explained(state: MatterState, said: EntryData) -> MatterState:
         **NO_PAUSE,
         judged={},
         owners=state.owners | {state.holder},
-        window_ends=parse_entry_datetime(said.payload["window_ends"]),
+        window_ends=parse_entry_datetime(entry.payload["window_ends"]),
     )
 
 
-def _apply_evaluation(state: MatterState, said: EntryData) -> MatterState:
-    fact = said.payload
+def _apply_evaluation(state: MatterState, entry: EntryData) -> MatterState:
+    payload = entry.payload
     # Typed in after the window from paper that was in time, or given by a speaker who was told late or never.
-    late = "filled_on" in fact or "told_late" in fact
+    late = "filled_on" in payload or "told_late" in payload
     require(state.phase in JUDGING or (late and state.phase is Phase.CLOSED), _("现在不是评议的时候：要等办完以后。"))
-    require(fact["voice"] in state.voices, _("只有反映过这件事的人可以评。"))
-    require(fact["voice"] not in state.following, _("这条民声只跟着看，不参加评议：还没有核实过是谁说的。"))
-    require(fact["voice"] not in state.judged, _("这条民声这一轮已经评过了。"))
+    require(payload["voice"] in state.voices, _("只有反映过这件事的人可以评。"))
+    require(payload["voice"] not in state.following, _("这条民声只跟着看，不参加评议：还没有核实过是谁说的。"))
+    require(payload["voice"] not in state.judged, _("这条民声这一轮已经评过了。"))
     require(
-        state.get_speaker_key(fact["voice"]) not in state.counted, _("这位反映人这一轮已经评过了，一个人只评一次。")
+        state.get_speaker_key(payload["voice"]) not in state.counted, _("这位反映人这一轮已经评过了，一个人只评一次。")
     )
-    require(late or (state.window_ends and said.at < state.window_ends), _("这一轮评议已经结束。"))
-    judgement = EvaluationAnswers(fact["heard"], fact["solved"], fact["satisfied"])
-    return replace(state, judged={**state.judged, fact["voice"]: judgement})
+    require(late or (state.window_ends and entry.at < state.window_ends), _("这一轮评议已经结束。"))
+    evaluation = EvaluationAnswers(payload["heard"], payload["solved"], payload["satisfied"])
+    return replace(state, judged={**state.judged, payload["voice"]: evaluation})
 
 
-def _apply_matter_closed(state: MatterState, said: EntryData) -> MatterState:
+def _apply_matter_closed(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase in JUDGING, _("没有在评议的事可以了结。"))
     return replace(
         state,
         phase=Phase.CLOSED,
-        outcome=Outcome(said.payload["outcome"]),
+        outcome=Outcome(entry.payload["outcome"]),
         due=None,
         window_ends=None,
-        closed_at=said.at,
+        closed_at=entry.at,
         watched=False,
     )
 
 
-def _apply_outcome_recounted(state: MatterState, said: EntryData) -> MatterState:
+def _apply_outcome_recounted(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase is Phase.CLOSED, _("没有了结的事不用重新算。"))
-    return replace(state, outcome=Outcome(said.payload["outcome"]))
+    return replace(state, outcome=Outcome(entry.payload["outcome"]))
 
 
-def _apply_reopened(state: MatterState, said: EntryData) -> MatterState:
+def _apply_reopened(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase in JUDGING | {Phase.CLOSED}, _("还在办的事不用重新打开。"))
-    fact = said.payload
-    level = fact["level"]
+    payload = entry.payload
+    level = payload["level"]
     require(level > state.level or level == MEETING_LEVEL, _("重新打开要高一级来办。"))
     return replace(
         state,
         phase=Phase.MEETING if level == MEETING_LEVEL else Phase.OPEN,
         round=state.round + 1,
         level=level,
-        holder=fact["holder"],
-        due=parse_entry_datetime(fact["due"]),
-        clock_start=said.at,
+        holder=payload["holder"],
+        due=parse_entry_datetime(payload["due"]),
+        clock_start=entry.at,
         promises=(),
         judged={},
         window_ends=None,
@@ -237,49 +239,49 @@ def _apply_reopened(state: MatterState, said: EntryData) -> MatterState:
         milestone="",
         **NO_PAUSE,
         paused_days=0,
-        limits={voice: end for voice, end in state.limits.items() if end > said.at},  # the others ended with the round
+        limits={voice: end for voice, end in state.limits.items() if end > entry.at},  # expired ones are dropped
     )
 
 
-def _apply_meeting_held(state: MatterState, said: EntryData) -> MatterState:
+def _apply_meeting_held(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase is Phase.MEETING, _("这件事不在等会议。"))
-    return replace(state, phase=Phase.OPEN, due=parse_entry_datetime(said.payload["due"]), clock_start=said.at)
+    return replace(state, phase=Phase.OPEN, due=parse_entry_datetime(entry.payload["due"]), clock_start=entry.at)
 
 
-def _apply_merged(state: MatterState, said: EntryData) -> MatterState:
+def _apply_merged(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase in LIVE, _("已经办结的事项不能再合并。"))
     require(not state.watched, _("街道在督办这件事。请把另一件并进这一件，或者请街道先结束督办。"))
     due = state.unpaused_due or state.due
     return replace(
-        state, phase=Phase.MERGED, merged_into=said.payload["into"], stood=state.phase, stood_due=due, due=None
+        state, phase=Phase.MERGED, merged_into=entry.payload["into"], stood=state.phase, stood_due=due, due=None
     )
 
 
-def _apply_unmerged(state: MatterState, said: EntryData) -> MatterState:
+def _apply_unmerged(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase is Phase.MERGED, _("这件事没有并入别的事。"))
-    fact = said.payload
-    phase = Phase(fact.get("phase", Phase.OPEN))  # earlier entries began anew
-    due = parse_entry_datetime(fact["due"]) if fact["due"] else None
+    payload = entry.payload
+    phase = Phase(payload.get("phase", Phase.OPEN))  # older entries store no phase
+    due = parse_entry_datetime(payload["due"]) if payload["due"] else None
     return replace(state, phase=phase, merged_into="", stood=None, stood_due=None, due=due, **NO_PAUSE)
 
 
-def _apply_holder_urged(state: MatterState, said: EntryData) -> MatterState:  # noqa: ARG001
+def _apply_holder_urged(state: MatterState, entry: EntryData) -> MatterState:  # noqa: ARG001
     require(state.phase in LIVE, _("这件事不在办理中，不用催办或督办。"))
     require(state.paused_until is None, _("事项已挂起，现在不能催办。可以先恢复计时。"))
     return state
 
 
-def _apply_supervision_started(state: MatterState, said: EntryData) -> MatterState:  # noqa: ARG001
+def _apply_supervision_started(state: MatterState, entry: EntryData) -> MatterState:  # noqa: ARG001
     require(state.phase in LIVE, _("这件事不在办理中，不用催办或督办。"))
     return replace(state, watched=True)
 
 
-def _apply_supervision_ended(state: MatterState, said: EntryData) -> MatterState:  # noqa: ARG001
+def _apply_supervision_ended(state: MatterState, entry: EntryData) -> MatterState:  # noqa: ARG001
     require(state.watched, _("这件事现在没有在督办。"))
     return replace(state, watched=False)
 
 
-def _keep_state_unchanged(state: MatterState, said: EntryData) -> MatterState:  # noqa: ARG001
+def _keep_state_unchanged(state: MatterState, entry: EntryData) -> MatterState:  # noqa: ARG001
     return state
 
 
@@ -330,45 +332,44 @@ _TRANSITIONS: dict[str, Callable[[Any, EntryData], MatterState]] = {
 }
 
 
-def _apply_within_hotline_limit(state: MatterState | None, said: EntryData) -> MatterState:
+def _apply_within_hotline_limit(state: MatterState | None, entry: EntryData) -> MatterState:
     """Apply an entry to the matter's own clock, then cap the deadline at the hotline's again."""
-    own = tickets.restore_own_deadline(state)
-    after = _TRANSITIONS[said.verb](own, said)
-    if own is not None and after.due != own.due and said.verb not in {"paused", "resumed"}:
-        later = after.due is None or own.due is None or after.due > own.due
-        after = replace(after, unpaused_due=None, told=0 if later else after.told)  # of another clock nobody has heard
-    return tickets.cap_with_hotline_deadline(state, after) if after.limits or own is not state else after
+    uncapped = tickets.restore_own_deadline(state)
+    after = _TRANSITIONS[entry.verb](uncapped, entry)
+    if uncapped is not None and after.due != uncapped.due and entry.verb not in {"paused", "resumed"}:
+        is_postponed = after.due is None or uncapped.due is None or after.due > uncapped.due
+        # A later deadline restarts the escalation of an overdue matter.
+        after = replace(after, unpaused_due=None, told=0 if is_postponed else after.told)
+    return tickets.cap_with_hotline_deadline(state, after) if after.limits or uncapped is not state else after
 
 
-def apply_matter_entry(state: MatterState | None, said: EntryData) -> MatterState | None:
+def apply_matter_entry(state: MatterState | None, entry: EntryData) -> MatterState | None:
     """Return a matter's state after one more entry, or raise a refusal if the entry is not allowed.
 
-    Entries of the voice that opened the number (`heard`, `consented` …) do not move the matter.
+    Entries of the voice that opened the number (`heard`, `consented` …) leave the state unchanged.
     """
-    move = _TRANSITIONS.get(said.verb)
-    if move is None:
+    transition = _TRANSITIONS.get(entry.verb)
+    if transition is None:
         return state
-    if (state is None) != (said.verb == "opened"):
+    if (state is None) != (entry.verb == "opened"):
         raise Refusal(_("这件事还没有立项。") if state is None else _("这件事已经立项了。"))
-    after = move(state, said) if said.verb == "late_told" else _apply_within_hotline_limit(state, said)
-    moved = state is not None and after.holder != state.holder and said.verb != handovers.ACCEPTANCE_UNDONE
-    if after.handover and (after.phase not in HANDOVER_PHASES or moved):
+    after = transition(state, entry) if entry.verb == "late_told" else _apply_within_hotline_limit(state, entry)
+    holder_changed = state is not None and after.holder != state.holder and entry.verb != handovers.ACCEPTANCE_UNDONE
+    if after.handover and (after.phase not in HANDOVER_PHASES or holder_changed):
         after = replace(after, handover="")
-    if said.verb in UNIT_ANSWER_EVENT_TYPES and said.actor.startswith("login:") and "resolution" not in said.payload:
+    if entry.verb in UNIT_ANSWER_EVENT_TYPES and entry.actor.startswith("login:") and "resolution" not in entry.payload:
         # Whoever records a unit's answer is barred from recording its evaluation.
-        after = replace(after, writers=after.writers | {said.actor})
-    turns, acceptance = (
-        rounds.track_matter_rounds(state, after, said),
-        handovers.track_undoable_acceptance(state, after, said),
-    )
-    if (turns, acceptance) == (after.rounds, after.acceptance):
+        after = replace(after, writers=after.writers | {entry.actor})
+    new_rounds = rounds.track_matter_rounds(state, after, entry)
+    acceptance = handovers.track_undoable_acceptance(state, after, entry)
+    if (new_rounds, acceptance) == (after.rounds, after.acceptance):
         return after
-    return replace(after, rounds=turns, acceptance=acceptance)
+    return replace(after, rounds=new_rounds, acceptance=acceptance)
 
 
 def fold_matter_entries(entries: Iterable[EntryData]) -> MatterState | None:
     """Return the matter state that a thread's entries add up to, or None if no matter was opened."""
     state: MatterState | None = None
-    for said in entries:
-        state = apply_matter_entry(state, said)
+    for entry in entries:
+        state = apply_matter_entry(state, entry)
     return state

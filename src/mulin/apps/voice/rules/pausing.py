@@ -26,39 +26,41 @@ PAUSE_REASONS = {
 }
 
 
-def apply_clock_paused(state: MatterState, said: EntryData) -> MatterState:
+def apply_clock_paused(state: MatterState, entry: EntryData) -> MatterState:
     """Pause a matter's clock until a date, within its response class's total pause allowance."""
     require(state.phase in ANSWERING and state.due, _("这件事现在没有在走的时限。"))
     require(state.paused_until is None, _("事项已经挂起。"))
-    until, due = parse_entry_date(said.payload["until"]), state.due
-    require(end_of_day(until) > said.at, _("挂起的截止日期已经过了。"))
-    days = deadlines.count_pause_days(said.at, until)
+    until, due = parse_entry_date(entry.payload["until"]), state.due
+    require(end_of_day(until) > entry.at, _("挂起的截止日期已经过了。"))
+    days = deadlines.count_pause_days(entry.at, until)
     if state.pause_limit is not None and state.paused_days + days > state.pause_limit:
-        left = state.pause_limit - state.paused_days
-        require(left > 0, _("这类事的时限一共只能停 %(most)s 天，已经停满了。") % {"most": state.pause_limit})
+        days_left = state.pause_limit - state.paused_days
+        require(days_left > 0, _("这类事的时限一共只能停 %(most)s 天，已经停满了。") % {"most": state.pause_limit})
         text = _("这类事的时限一共只能停 %(most)s 天，还能停 %(left)s 天，最晚停到 %(day)s。")
-        raise Refusal(text % {"most": state.pause_limit, "left": left, "day": until - timedelta(days=days - left)})
-    if "due" in said.payload:
-        after = parse_entry_datetime(said.payload["due"])
-        require(due and after >= due, _("暂停不能让时限变早。"))
+        raise Refusal(
+            text % {"most": state.pause_limit, "left": days_left, "day": until - timedelta(days=days - days_left)}
+        )
+    if "due" in entry.payload:
+        new_due = parse_entry_datetime(entry.payload["due"])
+        require(due and new_due >= due, _("暂停不能让时限变早。"))
     else:
-        after = deadlines.extend_legacy_deadline(due or said.at, at=said.at, until=until)
-    moved = _shift_commitment_dates(state, said)
+        new_due = deadlines.extend_legacy_deadline(due or entry.at, at=entry.at, until=until)
+    shifted = _shift_commitment_dates(state, entry)
     return replace(
-        moved,
+        shifted,
         paused_until=until,
-        paused_at=said.at,
+        paused_at=entry.at,
         paused_days=state.paused_days + days,
         unpaused_due=due,
-        due=moved.nearest if "days" in said.payload else after,
+        due=shifted.nearest if "days" in entry.payload else new_due,
         told=0,
     )
 
 
-def _shift_commitment_dates(state: MatterState, said: EntryData) -> MatterState:
+def _shift_commitment_dates(state: MatterState, entry: EntryData) -> MatterState:
     """Give the commitments the dates set by a pause or resume entry; older entries leave the dates unchanged."""
-    days = {name: parse_entry_date(day) for name, day in said.payload.get("days", {}).items()}
-    pausing = said.verb == "paused"
+    days = {name: parse_entry_date(day) for name, day in entry.payload.get("days", {}).items()}
+    pausing = entry.verb == "paused"
     promises = tuple(
         promise.with_due_date(days[promise.id], unpaused=promise.due if pausing else None)
         if promise.id in days
@@ -68,27 +70,27 @@ def _shift_commitment_dates(state: MatterState, said: EntryData) -> MatterState:
     return replace(state, promises=promises)
 
 
-def apply_clock_resumed(state: MatterState, said: EntryData) -> MatterState:
+def apply_clock_resumed(state: MatterState, entry: EntryData) -> MatterState:
     """Resume a matter's paused clock, giving back the unused days of the pause."""
     require(state.paused_until, _("事项没有挂起。"))
-    until, due, days = state.paused_until or said.at.date(), state.due, state.paused_days
-    if due is not None and end_of_day(until) > said.at:
-        if "due" not in said.payload:
-            due = deadlines.shorten_legacy_deadline(due, at=said.at, until=until)
-        elif said.payload["due"]:
-            due = parse_entry_datetime(said.payload["due"])
+    until, due, days = state.paused_until or entry.at.date(), state.due, state.paused_days
+    if due is not None and end_of_day(until) > entry.at:
+        if "due" not in entry.payload:
+            due = deadlines.shorten_legacy_deadline(due, at=entry.at, until=until)
+        elif entry.payload["due"]:
+            due = parse_entry_datetime(entry.payload["due"])
             require(state.unpaused_due and state.due and state.unpaused_due <= due <= state.due, _("时限算得不对。"))
         if state.paused_at is not None:
             days -= deadlines.count_pause_days(state.paused_at, until) - deadlines.count_elapsed_pause_days(
-                state.paused_at, said.at
+                state.paused_at, entry.at
             )
-    moved = _shift_commitment_dates(state, said)
-    due = moved.nearest if "days" in said.payload else due
-    return replace(moved, paused_until=None, paused_at=None, unpaused_due=None, paused_days=days, due=due)
+    shifted = _shift_commitment_dates(state, entry)
+    due = shifted.nearest if "days" in entry.payload else due
+    return replace(shifted, paused_until=None, paused_at=None, unpaused_due=None, paused_days=days, due=due)
 
 
-def apply_overdue_escalated(state: MatterState, said: EntryData) -> MatterState:
+def apply_overdue_escalated(state: MatterState, entry: EntryData) -> MatterState:
     """Record that an overdue matter was reported to the next level up."""
-    require(state.phase in LIVE and state.due and state.due <= said.at, _("这件事没有晚。"))
-    require(said.payload["step"] == state.told + 1, _("晚了要一级一级往上报，不能重复，也不能跳。"))
+    require(state.phase in LIVE and state.due and state.due <= entry.at, _("这件事没有晚。"))
+    require(entry.payload["step"] == state.told + 1, _("晚了要一级一级往上报，不能重复，也不能跳。"))
     return replace(state, told=state.told + 1)

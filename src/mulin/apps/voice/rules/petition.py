@@ -92,12 +92,12 @@ class PetitionState:
         return (SERVED,) if self.unserved else NEXT_STAGES.get(self.stage, ())
 
 
-def _apply_letter_served(state: PetitionState, said: EntryData) -> PetitionState:
-    day = date.fromisoformat(said.payload["on"])
-    require(state.since <= day <= to_local_date(said.at), _("送达的日子不能早于出具文书的那天，也不能晚于今天。"))
-    require(said.payload["way"] in SERVICE_METHODS, _("请选是怎么送达的。"))
+def _apply_letter_served(state: PetitionState, entry: EntryData) -> PetitionState:
+    day = date.fromisoformat(entry.payload["on"])
+    require(state.since <= day <= to_local_date(entry.at), _("送达的日子不能早于出具文书的那天，也不能晚于今天。"))
+    require(entry.payload["way"] in SERVICE_METHODS, _("请选是怎么送达的。"))
     # The period for requesting a review runs only from an answer that actually reached the speaker.
-    received = state.stage == ANSWERED and said.payload["way"] != UNREACHABLE
+    received = state.stage == ANSWERED and entry.payload["way"] != UNREACHABLE
     return replace(
         state,
         unserved=False,
@@ -117,18 +117,18 @@ def _apply_extension(state: PetitionState, days: int) -> PetitionState:
     return replace(state, extended=state.extended + days, answer_by=state.answer_by + timedelta(days=days))
 
 
-def apply_petition_entry(state: PetitionState, said: EntryData) -> PetitionState:
+def apply_petition_entry(state: PetitionState, entry: EntryData) -> PetitionState:
     """Return a petition's state after one more entry; the voice's other entries leave it unchanged."""
-    if said.verb not in {*LETTERS, SERVED}:
+    if entry.verb not in {*LETTERS, SERVED}:
         return state
-    require(not state.unserved or said.verb == SERVED, _("上一份文书还没有送达，请先记下送达。"))
-    require(said.verb in state.next, _("这一步现在不能办，可能同事刚办过。"))
-    if said.verb == SERVED:
-        return _apply_letter_served(state, said)
-    after = replace(state, stage=said.verb, since=to_local_date(said.at), unserved=True)
-    if said.verb == ACCEPTED:
+    require(not state.unserved or entry.verb == SERVED, _("上一份文书还没有送达，请先记下送达。"))
+    require(entry.verb in state.next, _("这一步现在不能办，可能同事刚办过。"))
+    if entry.verb == SERVED:
+        return _apply_letter_served(state, entry)
+    after = replace(state, stage=entry.verb, since=to_local_date(entry.at), unserved=True)
+    if entry.verb == ACCEPTED:
         return replace(after, answer_by=after.since + timedelta(days=state.limits.answer_days))
-    return _apply_extension(after, said.payload["days"]) if said.verb == EXTENDED else after
+    return _apply_extension(after, entry.payload["days"]) if entry.verb == EXTENDED else after
 
 
 def fold_petition_entries(lines: Sequence[EntryData]) -> PetitionState:

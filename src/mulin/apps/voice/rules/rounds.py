@@ -16,8 +16,8 @@ from mulin.core.records.writing import EntryData
 ANSWER_EVENT_TYPES = frozenset({"promised", "milestone", "delivered", "explained"})
 SATISFIED_THRESHOLD = 4  # of five: 满意, 很满意
 WINDOW_DAYS = 7  # local default; shown with the rule
-PAPER_DAYS = 14  # how long after the window a judgement that was written within it can be typed in
-UNTOLD_DAYS = 90  # how long after the window a speaker whom nobody told keeps her say
+PAPER_DAYS = 14  # how long after the window an evaluation written within it can be typed in
+UNTOLD_DAYS = 90  # how long after the window a speaker who was never notified may still evaluate
 RECURRENCE_DAYS = 90  # how long after the end somebody may say that it is broken again; local default
 
 
@@ -25,47 +25,48 @@ def _start_round(state: MatterState) -> RoundState:
     return RoundState(state.round, state.holder, state.clock_start, state.due)
 
 
-def _end_round(last: RoundState, before: MatterState, said: EntryData, result: RoundResult) -> RoundState:
-    judged = before.counted.values()
+def _end_round(last: RoundState, before: MatterState, entry: EntryData, result: RoundResult) -> RoundState:
+    evaluations = before.counted.values()
     return replace(
         last,
-        ended_at=said.at,
+        ended_at=entry.at,
         result=result,
         asked=len(before.speakers),
-        judged=len(judged),
-        yes=sum(judgement.solved for judgement in judged),
-        pleased=sum(judgement.satisfied >= SATISFIED_THRESHOLD for judgement in judged),
+        judged=len(evaluations),
+        yes=sum(evaluation.solved for evaluation in evaluations),
+        pleased=sum(evaluation.satisfied >= SATISFIED_THRESHOLD for evaluation in evaluations),
     )
 
 
-def _end_round_on_reopening(last: RoundState, before: MatterState, said: EntryData) -> RoundState:
-    if last.ended_at and len(before.counted) <= last.judged:  # and not by a judgement on paper that came in afterwards
+def _end_round_on_reopening(last: RoundState, before: MatterState, entry: EntryData) -> RoundState:
+    # The round had ended and no late evaluation has arrived since, so the problem has recurred.
+    if last.ended_at and len(before.counted) <= last.judged:
         return replace(last, result=RoundResult.AGAIN)
-    return replace(_end_round(last, before, said, RoundResult.NOT_SOLVED), ended_at=last.ended_at or said.at)
+    return replace(_end_round(last, before, entry, RoundResult.NOT_SOLVED), ended_at=last.ended_at or entry.at)
 
 
-def track_matter_rounds(before: MatterState | None, after: MatterState, said: EntryData) -> tuple[RoundState, ...]:
+def track_matter_rounds(before: MatterState | None, after: MatterState, entry: EntryData) -> tuple[RoundState, ...]:
     """Return a matter's rounds after one more entry."""
     if before is None:
         return (_start_round(after),)
-    *done, last = before.rounds
-    if said.verb == "reopened":
-        return (*done, _end_round_on_reopening(last, before, said), _start_round(after))
-    if said.verb == "settled":
-        last = _end_round(last, before, said, RoundResult(said.payload["outcome"]))
-    elif said.verb == "recounted":
-        last = replace(_end_round(last, before, said, RoundResult(said.payload["outcome"])), ended_at=last.ended_at)
-    elif said.verb == "merged":
-        last = replace(last, ended_at=said.at, result=RoundResult.MERGED)
-    elif said.verb in {"met", "unmerged"}:
+    *earlier, last = before.rounds
+    if entry.verb == "reopened":
+        return (*earlier, _end_round_on_reopening(last, before, entry), _start_round(after))
+    if entry.verb == "settled":
+        last = _end_round(last, before, entry, RoundResult(entry.payload["outcome"]))
+    elif entry.verb == "recounted":
+        last = replace(_end_round(last, before, entry, RoundResult(entry.payload["outcome"])), ended_at=last.ended_at)
+    elif entry.verb == "merged":
+        last = replace(last, ended_at=entry.at, result=RoundResult.MERGED)
+    elif entry.verb in {"met", "unmerged"}:
         last = replace(_start_round(after), started_at=last.started_at, answered_at=last.answered_at)
     elif last.ended_at is None:
         last = replace(last, unit=after.holder)
         if last.answered_at is None:
-            answered = said.at if said.verb in ANSWER_EVENT_TYPES else None
-            due = before.due if answered else after.due
-            last = replace(last, answered_at=answered, answer_due=due, started_at=after.clock_start)
-    return (*done, last)
+            answered_at = entry.at if entry.verb in ANSWER_EVENT_TYPES else None
+            due = before.due if answered_at else after.due
+            last = replace(last, answered_at=answered_at, answer_due=due, started_at=after.clock_start)
+    return (*earlier, last)
 
 
 class Verdict(StrEnum):
@@ -79,9 +80,9 @@ class Verdict(StrEnum):
 def compute_verdict(speakers: Collection[str], judged: Mapping[str, bool], *, window_over: bool) -> Verdict | None:
     """Return the speakers' joint verdict on a round, or None while it is undecided.
 
-    Everybody who spoke has one say, however often she spoke (`rules/speakers.py`). A matter is judged when all of them
-    have judged, or when the window ends; one judgement suffices. It is solved when more than half of those who judged
-    say so; a tie is not solved. Silence is never "solved".
+    `judged` maps each speaker who has evaluated to whether it is solved; several voices of one speaker count once
+    (`rules/speakers.py`). The round is decided when all have evaluated or the window ends. It is solved if more than
+    half of the evaluations say so; a tie is not solved, and without any evaluation it is `UNJUDGED`.
 
     >>> compute_verdict(["a"], {"a": True}, window_over=False)
     <Verdict.SOLVED: 'solved'>
@@ -92,7 +93,7 @@ def compute_verdict(speakers: Collection[str], judged: Mapping[str, bool], *, wi
     >>> compute_verdict(["a"], {}, window_over=True)
     <Verdict.UNJUDGED: 'unjudged'>
     """
-    counted = [judged[one] for one in speakers if one in judged]
+    counted = [judged[speaker] for speaker in speakers if speaker in judged]
     if len(counted) < len(speakers) and not window_over:
         return None
     if not counted:

@@ -88,19 +88,19 @@ def compute_speaker_marks(state: MatterState) -> dict[str, SpeakerMark]:
     return found
 
 
-def mark_joined_voice(state: MatterState, voice: str, fact: Mapping[str, Any]) -> MatterState:
+def mark_joined_voice(state: MatterState, voice: str, payload: Mapping[str, Any]) -> MatterState:
     """Update the speaker marks for a newly linked voice, which may be a repeat, a follower or withdrawn."""
     marked_before = state.same or voice in state.gone or voice in state.following
-    if not (marked_before or fact.keys() & {"same_as", "follows", "gone"}):
+    if not (marked_before or payload.keys() & {"same_as", "follows", "gone"}):
         return state
     same = _detach_from_speaker_group(state.same, voice)
-    if "same_as" in fact:
-        same[voice] = same.get(fact["same_as"], fact["same_as"])
+    if "same_as" in payload:
+        same[voice] = same.get(payload["same_as"], payload["same_as"])
     return replace(
         state,
         same=same,
-        gone=state.gone | {voice} if fact.get("gone") else state.gone - {voice},
-        following=state.following | {voice} if fact.get("follows") else state.following - {voice},
+        gone=state.gone | {voice} if payload.get("gone") else state.gone - {voice},
+        following=state.following | {voice} if payload.get("follows") else state.following - {voice},
     )
 
 
@@ -111,15 +111,17 @@ def _detach_from_speaker_group(same: Mapping[str, str], voice: str) -> dict[str,
     return rest | dict.fromkeys(left[1:], left[0] if left else "")
 
 
-def apply_speaker_marks(state: MatterState, fact: Mapping[str, Any]) -> MatterState:
+def apply_speaker_marks(state: MatterState, payload: Mapping[str, Any]) -> MatterState:
     """Apply a payload that updates shared speakers, withdrawn voices, promoted followers and void evaluations."""
-    undone = fact.get("unjudged", ())
+    undone = payload.get("unjudged", ())
     return replace(
         state,
-        same=fact.get("same", state.same),
-        gone=state.gone | {*fact.get("gone", ())},
-        following=state.following - {*fact.get("judge", ())},
-        judged={voice: said for voice, said in state.judged.items() if voice not in undone} if undone else state.judged,
+        same=payload.get("same", state.same),
+        gone=state.gone | {*payload.get("gone", ())},
+        following=state.following - {*payload.get("judge", ())},
+        judged={voice: evaluation for voice, evaluation in state.judged.items() if voice not in undone}
+        if undone
+        else state.judged,
     )
 
 

@@ -19,10 +19,10 @@ class RoundResult(StrEnum):
     RUNNING = ""
     SOLVED = "solved"
     NOT_SOLVED = "not_solved"
-    EXPLAINED = "explained"  # those who spoke took the explanation; it is not solved
-    UNJUDGED = "unjudged"  # nobody judged: silence, never counted as solved
+    EXPLAINED = "explained"  # the speakers accepted the explanation; it is not solved
+    UNJUDGED = "unjudged"  # nobody evaluated; never counted as solved
     AGAIN = "again"  # closed, and then a speaker said that it is broken again
-    MERGED = "merged"  # goes on in another matter, and is counted there
+    MERGED = "merged"  # continues in another matter, and is counted there
 
 
 @dataclass(frozen=True)
@@ -45,15 +45,15 @@ class RoundState:
 class Phase(StrEnum):
     """The phase of a matter's life cycle."""
 
-    OPEN = "open"  # a worker has written it down; no unit is asked yet
-    ASKED = "asked"  # a unit is asked and has not said yes or no
-    ACCEPTED = "accepted"  # the unit says it is hers
-    RETURNED = "returned"  # the unit says it is not hers; the office must find who it is
-    PROMISED = "promised"  # somebody promised something by a day
+    OPEN = "open"  # opened by a worker; not yet assigned to a unit
+    ASKED = "asked"  # assigned to a unit, which has not yet accepted or declined
+    ACCEPTED = "accepted"  # the unit has accepted it
+    RETURNED = "returned"  # the unit has declined it; the sub-district office must reassign it
+    PROMISED = "promised"  # has a commitment with a due date
     PLANNED = "planned"  # in the plan, with a next milestone
-    MEETING = "meeting"  # it climbed to the top: a meeting has to take it up
-    DONE = "done"  # everything promised is delivered; those who spoke are asked
-    EXPLAINED = "explained"  # cannot be done, and why; those who spoke may object
+    MEETING = "meeting"  # escalated to the top level: a meeting has to take it up
+    DONE = "done"  # every commitment is delivered; the speakers are asked to evaluate
+    EXPLAINED = "explained"  # the unit has explained why it cannot be done; the speakers may object
     CLOSED = "closed"
     MERGED = "merged"
 
@@ -126,43 +126,42 @@ class MatterState:
 
     phase: Phase
     title: str
-    klass: str
-    holder: str
-    level: int
+    klass: str  # the response class, which sets the deadlines
+    holder: str  # the uuid of the responsible unit
+    level: int  # the escalation level
     due: datetime | None
     clock_start: datetime
     round: int = 1
     voices: tuple[str, ...] = ()
-    same: Mapping[str, str] = field(default_factory=dict)  # voices of somebody who spoke before, with her first one
-    gone: frozenset[str] = frozenset()  # voices that were taken back
-    following: frozenset[str] = frozenset()  # voices whose speakers follow the matter and do not judge
+    same: Mapping[str, str] = field(default_factory=dict)  # a repeat speaker's later voices, to the first one
+    gone: frozenset[str] = frozenset()  # withdrawn voices
+    following: frozenset[str] = frozenset()  # voices whose speakers follow the matter but may not evaluate
     promises: tuple[CommitmentState, ...] = ()  # of this round
     released: frozenset[str] = frozenset()  # promises that ended with a revoked resolution
     writers: frozenset[str] = frozenset()  # logins that wrote a unit's answer, in any round
-    owners: frozenset[str] = frozenset()  # every group that ever held or promised: none of them judges
-    judged: dict[str, EvaluationAnswers] = field(
-        default_factory=dict
-    )  # by voice, in this round; by whoever left since then too
-    proposal: date | None = None  # a later day for what has no name of its own: a milestone, or all promises once
+    owners: frozenset[str] = frozenset()  # every group that ever accepted or promised; none may evaluate
+    # This round's evaluations by voice number, including voices that have since left the matter.
+    judged: dict[str, EvaluationAnswers] = field(default_factory=dict)
+    proposal: date | None = None  # a requested later date for a milestone, or in old entries for all commitments
     klass_from: date = FIRST_RULES  # the version of the class it was opened under
-    pause_limit: int | None = None  # days its clock may stand still in all; None where the entry did not say
+    pause_limit: int | None = None  # the most days it may be paused in total; None in old entries
     paused_at: datetime | None = None
-    paused_days: int = 0  # in all, the running pause counted to its end
+    paused_days: int = 0  # in total, counting the current pause up to its planned end
     unpaused_due: datetime | None = None  # when the clock would have run out without the running pause
     paused_until: date | None = None
     handover: str = ""  # the unit that is asked to take over; the holder stays responsible until it says yes
-    told: int = 0  # how many steps up have heard that it is late, of this clock
+    told: int = 0  # how many levels up have been notified that the current deadline was missed
     milestone: str = ""
     window_ends: datetime | None = None
     outcome: Outcome = Outcome.NONE
     closed_at: datetime | None = None
     merged_into: str = ""
-    stood: Phase | None = None  # where it stood when it was merged, and when its clock would have run out
+    stood: Phase | None = None  # the phase and deadline at the time of merging, for undoing the merge
     stood_due: datetime | None = None
     rounds: tuple[RoundState, ...] = ()
     category: str = ""
     acceptance: UndoableAcceptance | None = None
-    watched: bool = False  # the office watches over it (督办)
+    watched: bool = False  # supervised by the sub-district office (督办)
     limits: Mapping[str, datetime] = field(default_factory=dict)  # a hotline's deadlines, by voice
     unlimited: datetime | None = None  # when its own clock runs out, while a hotline's deadline is earlier
 
@@ -186,8 +185,8 @@ class MatterState:
         """Return each speaker with a say once, leaving out withdrawn voices and followers."""
         if not (self.same or self.gone or self.following):
             return self.voices
-        out = self.gone | self.following
-        return tuple(dict.fromkeys(self.get_speaker_key(voice) for voice in self.voices if voice not in out))
+        excluded = self.gone | self.following
+        return tuple(dict.fromkeys(self.get_speaker_key(voice) for voice in self.voices if voice not in excluded))
 
     @property
     def followers(self) -> int:
@@ -202,9 +201,9 @@ class MatterState:
     @property
     def counted(self) -> dict[str, EvaluationAnswers]:
         """Return each speaker's evaluation of this round; if two voices share a speaker, the last one counts."""
-        here = {*self.speakers} if self.judged else set()
-        said = ((self.get_speaker_key(voice), judgement) for voice, judgement in self.judged.items())
-        return {speaker: judgement for speaker, judgement in said if speaker in here}
+        speakers = {*self.speakers} if self.judged else set()
+        by_speaker = ((self.get_speaker_key(voice), evaluation) for voice, evaluation in self.judged.items())
+        return {speaker: evaluation for speaker, evaluation in by_speaker if speaker in speakers}
 
     @property
     def open_promises(self) -> tuple[CommitmentState, ...]:

@@ -54,10 +54,10 @@ def set_hotline_deadline(state: MatterState, voice: str, due: str) -> MatterStat
     return replace(state, limits=others | ({voice: parse_entry_datetime(due)} if due else {}))
 
 
-def apply_ticket_due_set(state: MatterState, said: EntryData) -> MatterState:
+def apply_ticket_due_set(state: MatterState, entry: EntryData) -> MatterState:
     """Set, change or remove the hotline deadline of one of a matter's voices."""
-    require(said.payload["voice"] in state.voices, _("这条诉求不在这个事项里。"))
-    return set_hotline_deadline(state, said.payload["voice"], said.payload["due"])
+    require(entry.payload["voice"] in state.voices, _("这条诉求不在这个事项里。"))
+    return set_hotline_deadline(state, entry.payload["voice"], entry.payload["due"])
 
 
 def restore_own_deadline(state: MatterState | None) -> MatterState | None:

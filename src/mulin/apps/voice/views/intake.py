@@ -72,21 +72,22 @@ def _find_source_facility(request: Request) -> Facility | None:
 
 def _record_resident_voice(
     form: ResidentVoiceForm,
-    me: Person | None,
-    spot: Facility | None,
+    person: Person | None,
+    facility: Facility | None,
     viewer: Viewer,
     now: datetime,
     *,
-    to: tuple[Meeting, str] | None,
+    to_meeting: tuple[Meeting, str] | None,
 ) -> Receipt:
+    """Record the form's voice; `to_meeting` is a meeting with what is sent to it, an agenda item or a statement."""
     data = form.cleaned_data
-    place = me.place if me else _resolve_door_or_community(data["community"], data["door"])
-    door = "" if me or place != data["community"] else data["door"]  # one we do not know is kept as written
-    where = parse_problem_location(data["where"], home=place, at_home=data["at_home"], door=door)
-    if to and not place.path.startswith(to[0].place_path):
-        place = to[0].place  # those who prepare the meeting must be able to read it
-    if spot and spot.point and spot.title in data["where"]:
-        where = replace(where, point=spot.point)
+    place = person.place if person else _resolve_door_or_community(data["community"], data["door"])
+    door = "" if person or place != data["community"] else data["door"]  # an unknown door is kept as typed
+    location = parse_problem_location(data["where"], home=place, at_home=data["at_home"], door=door)
+    if to_meeting and not place.path.startswith(to_meeting[0].place_path):
+        place = to_meeting[0].place  # those who prepare the meeting must be able to read it
+    if facility and facility.point and facility.title in data["where"]:
+        location = replace(location, point=facility.point)
     return intake.record_voice(
         by=viewer,
         now=now,
@@ -94,12 +95,12 @@ def _record_resident_voice(
         channel=Channel.WEB,
         place=place,
         kind=data["kind"],
-        speaker=Speaker(person=me) if me else Speaker(name=data["name"], phone=data["phone"], home=door),
-        where=where,
+        speaker=Speaker(person=person) if person else Speaker(name=data["name"], phone=data["phone"], home=door),
+        where=location,
         photos=read_uploaded_photos(data),
         recording=data["recording"],
         words_public=data["words_public"],
-        source_key=build_meeting_source_key(to[0].thread.number, to[1]) if to else "",
+        source_key=build_meeting_source_key(to_meeting[0].thread.number, to_meeting[1]) if to_meeting else "",
         key=data["key"],
     )
 
@@ -108,45 +109,61 @@ def _record_resident_voice(
 def submit_resident_voice(request: Request) -> HttpResponse:
     """Show the form in which a resident submits a voice, record it and redirect to its receipt."""
     viewer, now = request.viewer, timezone.now()
-    me = Person.objects.select_related("place").filter(uuid=viewer.person).first() if viewer.person else None
-    about, spot, meeting, send = (
+    person = Person.objects.select_related("place").filter(uuid=viewer.person).first() if viewer.person else None
+    matter, facility, meeting, submission_kind = (
         _find_matter_to_join(request),
         _find_source_facility(request),
         _find_target_meeting(request),
         request.GET.get("send", ""),
     )
     initial: dict[str, object] = {}
-    if about:
-        initial = {"community": find_community_of_path(about.place_path), "words": _("我这里也一样。")}
+    if matter:
+        initial = {"community": find_community_of_path(matter.place_path), "words": _("我这里也一样。")}
     elif meeting:
-        words = _("给“%(title)s”提个议题：") if send == ITEM else _("“%(title)s”我来不了，我想说：")
+        words = _("给“%(title)s”提个议题：") if submission_kind == ITEM else _("“%(title)s”我来不了，我想说：")
         initial = {"community": find_community_of_path(meeting.place_path), "words": words % {"title": meeting.title}}
         initial["kind"] = VoiceKind.IDEA
-    elif asked := _find_questioned_thread(request):
-        words = _("关于 %(number)s（%(title)s）：") % {"number": asked.number, "title": asked.title}
-        initial = {"community": find_community_of_path(asked.place_path), "words": words}
-    elif spot:
-        initial = {"community": find_community_of_path(spot.place_path), "where": spot.title}
+    elif thread := _find_questioned_thread(request):
+        words = _("关于 %(number)s（%(title)s）：") % {"number": thread.number, "title": thread.title}
+        initial = {"community": find_community_of_path(thread.place_path), "words": words}
+    elif facility:
+        initial = {"community": find_community_of_path(facility.place_path), "where": facility.title}
     files = request.FILES or None
     form = ResidentVoiceForm(
-        request.POST or None, files, communities=list_communities(), known=me is not None, initial=initial
+        request.POST or None, files, communities=list_communities(), known=person is not None, initial=initial
     )
     if meeting:
         form.fields["words"].help_text = _("准备会议的社工会看到，可能在会上念，不念您的名字。凭回执能看答复。")
         for name in ("where", "at_home"):
             form.fields[name].widget = HiddenInput()
     if request.method == "POST" and form.is_valid() and not reject_over_daily_limit(request, form, now=now):
-        record = partial(_record_resident_voice, form, me, spot, viewer, now, to=(meeting, send) if meeting else None)
+        record = partial(
+            _record_resident_voice,
+            form,
+            person,
+            facility,
+            viewer,
+            now,
+            to_meeting=(meeting, submission_kind) if meeting else None,
+        )
         with refusal_as_form_error(form, "words", files="photos"):
-            slip = (
-                linking.record_voice_about_matter(about=about.thread.number, record=record, by=viewer, now=now)
-                if about
+            receipt = (
+                linking.record_voice_about_matter(about=matter.thread.number, record=record, by=viewer, now=now)
+                if matter
                 else record()
             )
-            number = slip.voice.thread.number
+            number = receipt.voice.thread.number
             remember_receipt(request, number, key=form.cleaned_data["key"])
             messages.success(request, _("记下了，谢谢您。"), extra_tags="draft-say")
             return redirect("voice:said", number=number)
-    follows = not viewer.ref.startswith("login:")
-    context = {"form": form, "me": me, "about": about, "meeting": meeting, "send": send, "would_follow": follows}
+    # An unverified resident who joins a matter can follow it, but not evaluate it.
+    would_follow = not viewer.ref.startswith("login:")
+    context = {
+        "form": form,
+        "me": person,
+        "about": matter,
+        "meeting": meeting,
+        "send": submission_kind,
+        "would_follow": would_follow,
+    }
     return render(request, "voice/say.html", context, status=get_form_status_code(request))

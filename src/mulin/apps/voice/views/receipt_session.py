@@ -7,7 +7,8 @@ from django.utils import timezone
 from mulin.core.access.viewers import RECEIPTS_SESSION_KEY
 from mulin.core.web.pages import Request
 
-KEYS = "slip-keys"  # session key: form tokens by number, from which a fresh secret can be shown again in this visit
+# Form tokens by receipt number. A new receipt's secret is derived from its token, so it can be shown again.
+FORM_TOKENS_SESSION_KEY = "slip-keys"
 OPENED = "slips-opened"  # session key: when each secret was made or typed
 
 
@@ -16,4 +17,4 @@ def remember_receipt(request: Request, number: str, *, key: str = "") -> None:
     request.session[RECEIPTS_SESSION_KEY] = sorted({*request.session.get(RECEIPTS_SESSION_KEY, ()), number})
     request.session[OPENED] = {**request.session.get(OPENED, {}), number: timezone.now().isoformat()}
     if key:
-        request.session[KEYS] = {**request.session.get(KEYS, {}), number: key}
+        request.session[FORM_TOKENS_SESSION_KEY] = {**request.session.get(FORM_TOKENS_SESSION_KEY, {}), number: key}

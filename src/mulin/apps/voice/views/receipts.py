@@ -28,7 +28,7 @@ from mulin.apps.voice.rules.matter import JUDGING, Outcome
 from mulin.apps.voice.rules.rounds import WINDOW_DAYS
 from mulin.apps.voice.views.me_too import build_card_sign_in_url
 from mulin.apps.voice.views.rate_limit import reject_over_daily_limit
-from mulin.apps.voice.views.receipt_session import KEYS, remember_receipt
+from mulin.apps.voice.views.receipt_session import FORM_TOKENS_SESSION_KEY, remember_receipt
 from mulin.core.access import rate_limits
 from mulin.core.gate import Viewer
 from mulin.core.meetings.queries import upcoming
@@ -38,15 +38,14 @@ from mulin.core.records.queries import pin_register_head
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
 
-MAX_TRIES_PER_NUMBER, MAX_TRIES_PER_IP = (
-    8,
-    60,
-)  # wrong secrets in an hour: for one number, and from one address, which many share
+# Wrong secrets allowed in an hour. Many residents may share one IP address.
+MAX_TRIES_PER_NUMBER = 8
+MAX_TRIES_PER_IP = 60
 
 
 def _get_voice_and_secret(request: Request, number: str) -> tuple[Voice, str]:
     voice = voices.get_own_voice_or_404(request.viewer, number)
-    key = request.session.get(KEYS, {}).get(number, "")
+    key = request.session.get(FORM_TOKENS_SESSION_KEY, {}).get(number, "")
     secret = receipts.derive_receipt_secret(number, key) if key else ""
     return voice, secret if secret and receipts.is_receipt_secret_valid(voice, secret) else ""
 
@@ -55,11 +54,11 @@ def _get_voice_and_secret(request: Request, number: str) -> tuple[Voice, str]:
 def show_new_receipt(request: Request, number: str) -> HttpResponse:
     """Thank the resident and show the new receipt to copy or print, for as long as the session lasts."""
     voice, secret = _get_voice_and_secret(request, number)
-    viewer, matter, found = request.viewer, None, []
+    viewer, matter, similar = request.viewer, None, []
     if voice.state == Voice.State.LINKED:
         matter = Matter.objects.filter(links__voice=voice, links__undone_at=None).select_related("thread").first()
     elif voice.state == Voice.State.WAITING and voice.words.shredded_at is None:
-        found = find_similar_items(
+        similar = find_similar_items(
             voice.words.text,
             viewer=viewer,
             path=voice.place_path,
@@ -72,7 +71,7 @@ def show_new_receipt(request: Request, number: str) -> HttpResponse:
         "voice": voice,
         "secret": secret,
         "matter": matter,
-        "alike": found,
+        "alike": similar,
         "would_follow": is_speaker_unverified(voice),
     }
     return render(request, "voice/said.html", context)
@@ -105,8 +104,8 @@ def _check_receipt_credentials(request: Request, form: ReceiptForm) -> str:
     now = timezone.now()
     try:
         number = parse_register_number(form.cleaned_data["number"])
-    except BadNumber as bad:
-        form.add_error("number", str(bad))
+    except BadNumber as error:
+        form.add_error("number", str(error))
         return ""
     buckets = {
         f"slip:{number}": MAX_TRIES_PER_NUMBER,
@@ -134,22 +133,24 @@ def _get_viewer_and_own_voice(request: Request, number: str) -> tuple[Viewer, Vo
 
 def _render_receipt_page(request: Request, voice: Voice, *, status: int = 200, **forms: Any) -> HttpResponse:
     now = timezone.now()
-    hers = build_speaker_page(voice, now=now)
-    shown: MatterPage | None = None
-    drawn = ""
-    if hers.matter and hers.may_judge:
-        shown = build_matter_page(hers.matter, now=now)
-        drawn = render_loaded_matter_body(shown, now=now)
-    elif hers.matter:
-        with pin_register_head(hers.head):
-            drawn = get_cached_matter_body(hers.matter)
+    speaker_page = build_speaker_page(voice, now=now)
+    matter_page: MatterPage | None = None
+    matter_html = ""
+    if speaker_page.matter and speaker_page.may_judge:
+        matter_page = build_matter_page(speaker_page.matter, now=now)
+        matter_html = render_loaded_matter_body(matter_page, now=now)
+    elif speaker_page.matter:
+        with pin_register_head(speaker_page.head):
+            matter_html = get_cached_matter_body(speaker_page.matter)
     context: dict[str, Any] = {
-        "own": hers,
-        "to_judge": shown.to_judge if shown else (),
-        "by_card": "" if request.viewer.person or not hers.follows else build_card_sign_in_url(voice.thread.number),
-        "body": drawn,
+        "own": speaker_page,
+        "to_judge": matter_page.to_judge if matter_page else (),
+        "by_card": ""
+        if request.viewer.person or not speaker_page.follows
+        else build_card_sign_in_url(voice.thread.number),
+        "body": matter_html,
         "announced": upcoming.list_announced_meetings(
-            {voice.thread.number, (hers.matter or voice).thread.number}, today=to_local_date(now)
+            {voice.thread.number, (speaker_page.matter or voice).thread.number}, today=to_local_date(now)
         ),
         "judge_form": EvaluationForm(),
         "more_form": SupplementForm(),
@@ -157,7 +158,7 @@ def _render_receipt_page(request: Request, voice: Voice, *, status: int = 200, *
         "window_days": WINDOW_DAYS,
         **forms,
     }
-    context["judge_form"].add_explained_help_text(hers.matter)
+    context["judge_form"].add_explained_help_text(speaker_page.matter)
     context["more_form"].set_text_label(_("要补充的话（不公开）"))
     context["again_form"].set_text_label(_("又出了什么问题（不公开）"))
     if hasattr(voice, "petition"):
@@ -188,8 +189,8 @@ def _describe_evaluation_effect(matter: Matter, *, solved: bool) -> str:
         return _("这件事了结了：说明了办不了的原因。")
     if matter.outcome == Outcome.SOLVED:
         return _("这件事算解决了。") if solved else _("多数反映人说解决了，这件事了结了。还没好，请在下面重新打开。")
-    on = {"holder": matter.holder.title}
-    return (_("说解决了的没有过半，现在由%(holder)s接着办。") if solved else _("现在由%(holder)s接着办。")) % on
+    params = {"holder": matter.holder.title}
+    return (_("说解决了的没有过半，现在由%(holder)s接着办。") if solved else _("现在由%(holder)s接着办。")) % params
 
 
 @declare_page_access(everybody=True, post=True)
@@ -217,14 +218,14 @@ def submit_own_evaluation(request: Request, number: str) -> HttpResponse:
             solved = data["solved"] == "yes"
             thanks = _("谢谢您，记下了：您说解决了。") if solved else _("谢谢您，记下了：您说没有解决。")
             messages.success(request, thanks, extra_tags=f"draft-judge-{number}")
-            if became := _describe_evaluation_effect(matter, solved=solved):
-                messages.info(request, became)
+            if effect := _describe_evaluation_effect(matter, solved=solved):
+                messages.info(request, effect)
             return redirect("voice:slip", number=number)
     return _render_receipt_page(request, voice, status=get_form_status_code(request), judge_form=form)
 
 
 def _handle_supplement_form(
-    request: Request, number: str, field: str, done: str, act: Callable[..., object]
+    request: Request, number: str, context_key: str, success_message: str, action: Callable[..., object]
 ) -> HttpResponse:
     viewer, voice = _get_viewer_and_own_voice(request, number)
     form, now = SupplementForm(request.POST or None, request.FILES or None), timezone.now()
@@ -232,10 +233,10 @@ def _handle_supplement_form(
         data = form.cleaned_data
         with refusal_as_form_error(form, "text", files="photos"):
             files = {"photos": read_uploaded_photos(data), "recording": data["recording"]}
-            act(data["text"], **files, for_unit=True, by=viewer, now=now, key=data["key"])
-            messages.success(request, done)
+            action(data["text"], **files, for_unit=True, by=viewer, now=now, key=data["key"])
+            messages.success(request, success_message)
             return redirect("voice:slip", number=number)
-    return _render_receipt_page(request, voice, status=get_form_status_code(request), **{field: form})
+    return _render_receipt_page(request, voice, status=get_form_status_code(request), **{context_key: form})
 
 
 @declare_page_access(everybody=True, post=True)
@@ -246,7 +247,7 @@ def submit_own_supplement(request: Request, number: str) -> HttpResponse:
         number,
         "more_form",
         _("补上了。您原来的话也还在。"),
-        lambda text, **more: intake.add_voice_supplement(number=number, words=text, **more),
+        lambda text, **kwargs: intake.add_voice_supplement(number=number, words=text, **kwargs),
     )
 
 
@@ -258,7 +259,7 @@ def report_problem_recurred(request: Request, number: str) -> HttpResponse:
         number,
         "again_form",
         _("记下了，这件事重新打开，高一级来办。"),
-        lambda text, **more: evaluations.reopen_closed_matter(voice=number, text=text, **more),
+        lambda text, **kwargs: evaluations.reopen_closed_matter(voice=number, text=text, **kwargs),
     )
 
 
