@@ -32,10 +32,11 @@ from mulin.core.records.writing import EntryData, RegisterWriter
 APP = "voice"
 ASSESSMENT = kinds.NotificationKind("voice.assessment", at_once=True)  # a weekly digest would use up her days to answer
 OPENS_ASSESSMENT, ENDS_ASSESSMENT = frozenset({"delivered", "explained"}), frozenset({"settled", "reopened"})
+# Tells a speaker who was notified late, or never, that a closed matter can still be evaluated.
 KEPT_SAY = kinds.NotificationKind(KEPT_SAY_KIND, at_once=True)
 SILENT_EVENT_TYPES = frozenset(
     {
-        "acceptance_taken_back",  # told only to who heard of the yes
+        "acceptance_taken_back",  # sent only to those notified of the acceptance
         "judged",
         "edited",
         "linked",
@@ -52,9 +53,8 @@ SILENT_EVENT_TYPES = frozenset(
     }
 )
 
-EVENT_TYPES_WITHOUT_DETAIL = frozenset(
-    {"opened", "settled", "recounted", "reopened"}
-)  # what stands with these is the title, or a count
+# The detail text of these would only be the title or a count.
+EVENT_TYPES_WITHOUT_DETAIL = frozenset({"opened", "settled", "recounted", "reopened"})
 ACTIVE_VOICES = (
     Voice.objects.exclude(state__in=Voice.GONE)
     .select_related("thread", "speaker")
@@ -62,25 +62,25 @@ ACTIVE_VOICES = (
 )
 
 
-def _describe_step_parts(line: EntryData) -> tuple[str, str]:
+def _describe_step_parts(entry: EntryData) -> tuple[str, str]:
     """Return an entry's headline and detail text; "reports progress" alone tells a resident nothing."""
-    what, text = timeline.describe_voice_entry(line)
-    if line.verb == "explained":  # she has a say on this too, and must hear so
-        what += REQUEST
-    return what, "" if line.verb in EVENT_TYPES_WITHOUT_DETAIL else " ".join(text.split())
+    headline, text = timeline.describe_voice_entry(entry)
+    if entry.verb == "explained":  # speakers evaluate an explanation too
+        headline += REQUEST
+    return headline, "" if entry.verb in EVENT_TYPES_WITHOUT_DETAIL else " ".join(text.split())
 
 
 def _join_sentences(parts: Iterable[str]) -> str:
     return "".join(part if part[-1] in "。！？…" else f"{part}。" for part in parts if part)
 
 
-def _describe_step(line: EntryData) -> str:
-    return _join_sentences(_describe_step_parts(line))
+def _describe_step(entry: EntryData) -> str:
+    return _join_sentences(_describe_step_parts(entry))
 
 
-def _build_notification_details(lines: Sequence[EntryData], title: str, link: str) -> MessageDetails:
+def _build_notification_details(entries: Sequence[EntryData], title: str, link: str) -> MessageDetails:
     """Build a notification's short form from the entries' headlines, with their detail texts as its note."""
-    steps = [_describe_step_parts(line) for line in lines]
+    steps = [_describe_step_parts(entry) for entry in entries]
     news, note = (_join_sentences(parts).removesuffix("。") for parts in zip(*steps, strict=True))
     return MessageDetails(short=ShortMessage(news.replace(" ", ""), title=title, note=note), link=link)
 
@@ -88,18 +88,20 @@ def _build_notification_details(lines: Sequence[EntryData], title: str, link: st
 def build_speaker_drafts(voices: Iterable[Voice]) -> list[Addressee]:
     """Build one notification draft per speaker, under that speaker's first voice, so nobody is notified twice."""
     rows = sorted(voices, key=lambda voice: voice.pk)
-    known = map_voices_to_people(rows)
-    first: dict[object, Addressee] = {}
+    people_by_voice = map_voices_to_people(rows)
+    drafts: dict[object, Addressee] = {}
     for voice in rows:
-        person = known[voice.pk][0] if len(known[voice.pk]) == 1 and not voice.confidential else None
-        nameless = (
+        person = (
+            people_by_voice[voice.pk][0] if len(people_by_voice[voice.pk]) == 1 and not voice.confidential else None
+        )
+        fallback_key = (
             (extract_phone_digits(voice.speaker_phone), build_name_key(voice.speaker_name))
             if voice.speaker_phone
             else voice.pk
         )
         draft = Addressee(voice.thread.number, person, voice.place_path, phone=bool(voice.speaker_phone))
-        first.setdefault(person or nameless, draft)
-    return list(first.values())
+        drafts.setdefault(person or fallback_key, draft)
+    return list(drafts.values())
 
 
 def _list_matter_voices(matter: int) -> list[Voice]:
@@ -123,68 +125,72 @@ def _list_kept_say_messages(matter: Matter) -> QuerySet[Notification]:
 
 def withdraw_kept_say(matter: Matter, state: MatterState, voice: str, now: datetime) -> None:
     """Stop telling a speaker that she may still assess, under whichever of her voices the message waits."""
-    hers = [one for one in state.voices if state.get_speaker_key(one) == state.get_speaker_key(voice)]
-    delivery_records.expire_pending_notifications(_list_kept_say_messages(matter).filter(number__in=hers), now)
+    own_voices = [number for number in state.voices if state.get_speaker_key(number) == state.get_speaker_key(voice)]
+    delivery_records.expire_pending_notifications(_list_kept_say_messages(matter).filter(number__in=own_voices), now)
 
 
 def notify_of_kept_say(matter: Matter, state: MatterState, now: datetime) -> None:
     """Tell the speakers whose own time outlasts the window that they may still assess the closed matter."""
-    own = {
+    deadlines = {
         number: deadline
         for number, deadline in map_own_deadlines(matter).items()
         if now < deadline.ends and state.get_speaker_key(number) not in state.counted
     }
-    voices = ACTIVE_VOICES.filter(thread__number__in=own).defer(None)
+    voices = ACTIVE_VOICES.filter(thread__number__in=deadlines).defer(None)
     messages = []
-    for draft in build_speaker_drafts(one for one in voices if not is_speaker_in_responsible_unit(one, matter, state)):
-        ends, told = own[draft.number].ends, own[draft.number].told
-        span = f"到{format_brief_time(to_deadline_day(ends))}为止" if told else f"{WINDOW_DAYS}天内"
+    for draft in build_speaker_drafts(
+        voice for voice in voices if not is_speaker_in_responsible_unit(voice, matter, state)
+    ):
+        ends, was_notified = deadlines[draft.number].ends, deadlines[draft.number].told
+        span = f"到{format_brief_time(to_deadline_day(ends))}为止" if was_notified else f"{WINDOW_DAYS}天内"
         details = MessageDetails(
             kind=KEPT_SAY.name,
             short=ShortMessage(f"{span}您还可以评", title=matter.title),
             link=reverse("voice:slip", args=[draft.number]),
-            until=ends if told else min(ends - timedelta(days=WINDOW_DAYS), now + MAX_PENDING_AGE),
+            until=ends if was_notified else min(ends - timedelta(days=WINDOW_DAYS), now + MAX_PENDING_AGE),
         )
         text = f"“{matter.title}”：{span}您还可以评，结果会重新算。凭回执，或者告诉社区都行。"
         messages.append((draft, notifications.build_notification(APP, draft, matter.thread.number, text, details)))
     notifications.save_routed_notifications(messages, now)
 
 
-def notify_matter_speakers(matter: Matter, said: Sequence[EntryData], writer: RegisterWriter) -> None:
+def notify_matter_speakers(matter: Matter, entries: Sequence[EntryData], writer: RegisterWriter) -> None:
     """Notify a matter's speakers and followers of its new entries, in Chinese."""
-    told = [line for line in said if line.verb not in SILENT_EVENT_TYPES]
-    if not told:
+    announced = [entry for entry in entries if entry.verb not in SILENT_EVENT_TYPES]
+    if not announced:
         return
-    verbs = {line.verb for line in told}
-    if verbs & ENDS_ASSESSMENT:
+    event_types = {entry.verb for entry in announced}
+    if event_types & ENDS_ASSESSMENT:
         _remove_evaluation_request(matter.thread.number)
-    if "reopened" in verbs:
+    if "reopened" in event_types:
         delivery_records.expire_pending_notifications(_list_kept_say_messages(matter), writer.now)
     voices = _list_matter_voices(matter.pk)
     followers = following.list_thread_followers(matter.thread.number) if matter.thread.public else []
     if not voices and not followers:
         return
     with translation.override("zh-hans"):
-        text = _("“%(title)s”：%(steps)s") % {"title": matter.title, "steps": "".join(map(_describe_step, told))}
+        text = _("“%(title)s”：%(steps)s") % {"title": matter.title, "steps": "".join(map(_describe_step, announced))}
         link = reverse("voice:thread", args=[matter.thread.number]) if matter.thread.public else ""
-        details = _build_notification_details(told, matter.title, link)
+        details = _build_notification_details(announced, matter.title, link)
     speakers = build_speaker_drafts(voices)
-    hers = replace(details, kind=ASSESSMENT.name) if verbs & OPENS_ASSESSMENT else details
+    speaker_details = replace(details, kind=ASSESSMENT.name) if event_types & OPENS_ASSESSMENT else details
     notifications.queue_notifications(
-        app=APP, about=matter.thread.number, text=text, drafts=speakers, now=writer.now, details=hers
+        app=APP, about=matter.thread.number, text=text, drafts=speakers, now=writer.now, details=speaker_details
     )
-    spoke = {draft.person for draft in speakers}
-    others = [direct_recipients.build_person_addressee(one) for one in followers if one not in spoke]
+    speaker_people = {draft.person for draft in speakers}
+    others = [
+        direct_recipients.build_person_addressee(follower) for follower in followers if follower not in speaker_people
+    ]
     notifications.queue_notifications(
         app=direct_recipients.APP, about=matter.thread.number, text=text, drafts=others, now=writer.now, details=details
     )
 
 
-def notify_voice_speaker(voice: Voice, line: EntryData, writer: RegisterWriter) -> None:
+def notify_voice_speaker(voice: Voice, entry: EntryData, writer: RegisterWriter) -> None:
     """Notify one speaker of a new entry on the voice itself."""
     with translation.override("zh-hans"):
-        text = _("您说的事：%(step)s凭回执能看全部。") % {"step": _describe_step(line)}
-        details = _build_notification_details([line], "", reverse("voice:slip", args=[voice.thread.number]))
+        text = _("您说的事：%(step)s凭回执能看全部。") % {"step": _describe_step(entry)}
+        details = _build_notification_details([entry], "", reverse("voice:slip", args=[voice.thread.number]))
     number = voice.thread.number
     notifications.queue_notifications(
         app=APP, about=number, text=text, drafts=build_speaker_drafts([voice]), now=writer.now, details=details

@@ -21,7 +21,9 @@ LINKS = Prefetch(
         "voice__thread", "same_as__thread"
     ),
 )
-SPEAKER_CHANGING_VERBS = frozenset({"opened", "linked", "unlinked", "unmerged", "delivered", "explained", "reopened"})
+SPEAKER_CHANGING_EVENT_TYPES = frozenset(
+    {"opened", "linked", "unlinked", "unmerged", "delivered", "explained", "reopened"}
+)
 _SPEAKERS = Voice.objects.values_list(
     *("thread__number", "state", "speaker__uuid", "speaker__name_key", "speaker__phone", "speaker_group__uuid"),
     *("speaker_name", "speaker_phone"),
@@ -31,16 +33,20 @@ _SPEAKERS = Voice.objects.values_list(
 def _load_speaker_identities(numbers: Iterable[str]) -> tuple[list[SpeakerIdentity], set[str]]:
     """Return the identifying details of the voices' speakers, in the given order, and the withdrawn voices."""
     rows = _SPEAKERS.filter(thread__number__in=[*numbers])
-    found, gone = {}, set()
-    for number, state, person, key, registered, unit, called, phone in rows:
-        name = key or build_name_key(called)
+    identities, gone = {}, set()
+    for number, state, person, key, registered_phone, unit, typed_name, phone in rows:
+        name = key or build_name_key(typed_name)
         phones = {
-            extract_phone_digits(one): None for one in (phone, registered or "") if name or not is_masked_phone(one)
+            extract_phone_digits(candidate): None
+            for candidate in (phone, registered_phone or "")
+            if name or not is_masked_phone(candidate)
         }
-        found[number] = SpeakerIdentity(number, str(person or ""), str(unit or ""), name, tuple(filter(None, phones)))
+        identities[number] = SpeakerIdentity(
+            number, str(person or ""), str(unit or ""), name, tuple(filter(None, phones))
+        )
         if state in Voice.GONE:
             gone.add(number)
-    return [found[number] for number in numbers if number in found], gone
+    return [identities[number] for number in numbers if number in identities], gone
 
 
 def map_repeat_speakers(numbers: Sequence[str], *, before: Sequence[str] = ()) -> dict[str, str]:
@@ -64,27 +70,30 @@ def update_speaker_marks(
     state = locked.state
     if state.phase not in LIVE | JUDGING:
         return False
-    known, gone = _load_speaker_identities(state.heard)
-    judge = {*judge, *(one.voice for one in known if one.person and one.voice in state.following)}
-    facts = speakers.build_speaker_marks_payload(state, known, gone, judge)
+    identities, gone = _load_speaker_identities(state.heard)
+    judge = {
+        *judge,
+        *(identity.voice for identity in identities if identity.person and identity.voice in state.following),
+    }
+    payload = speakers.build_speaker_marks_payload(state, identities, gone, judge)
     if undone := sorted({*unjudged} & state.judged.keys()):
-        facts["unjudged"] = undone
-    if facts:
-        after = speakers.apply_speaker_marks(state, facts)
-        locked.apply_entry("speakers_marked", {**facts, "speakers": len(after.speakers)}, on_behalf_of="")
-    return bool(facts)
+        payload["unjudged"] = undone
+    if payload:
+        after = speakers.apply_speaker_marks(state, payload)
+        locked.apply_entry("speakers_marked", {**payload, "speakers": len(after.speakers)}, on_behalf_of="")
+    return bool(payload)
 
 
-def save_speaker_marks(matter: Matter, was: dict[str, SpeakerMark], now: dict[str, SpeakerMark]) -> None:
+def save_speaker_marks(matter: Matter, before: dict[str, SpeakerMark], after: dict[str, SpeakerMark]) -> None:
     """Copy the changed speaker marks of a matter to its `VoiceLink` rows."""
-    changed = [voice for voice in was.keys() | now.keys() if was.get(voice) != now.get(voice)]
+    changed = [voice for voice in before.keys() | after.keys() if before.get(voice) != after.get(voice)]
     if not changed:
         return
-    named = {*changed, *(now[voice].first for voice in changed if voice in now)}
-    keys = dict(Voice.objects.filter(thread__number__in=named).values_list("thread__number", "pk"))
+    numbers = {*changed, *(after[voice].first for voice in changed if voice in after)}
+    pks = dict(Voice.objects.filter(thread__number__in=numbers).values_list("thread__number", "pk"))
     for voice in changed:
-        first, judges = now.get(voice, SpeakerMark())
-        VoiceLink.objects.filter(matter=matter, voice=keys[voice]).update(same_as=keys.get(first), judges=judges)
+        first, judges = after.get(voice, SpeakerMark())
+        VoiceLink.objects.filter(matter=matter, voice=pks[voice]).update(same_as=pks.get(first), judges=judges)
 
 
 def find_speaker_mark_mismatches(matter: Matter, state: rules.MatterState) -> Iterator[str]:
@@ -93,6 +102,6 @@ def find_speaker_mark_mismatches(matter: Matter, state: rules.MatterState) -> It
         link.voice.thread.number: SpeakerMark(link.same_as.thread.number if link.same_as else "", link.judges)
         for link in matter.links.all()
     }
-    said = {} if state.phase is rules.Phase.MERGED else speakers.compute_speaker_marks(state)
-    if stored != {voice: one for voice, one in said.items() if voice in state.voices}:
+    expected = {} if state.phase is rules.Phase.MERGED else speakers.compute_speaker_marks(state)
+    if stored != {voice: mark for voice, mark in expected.items() if voice in state.voices}:
         yield "哪几条民声是一个人说的，或者谁参加评议"

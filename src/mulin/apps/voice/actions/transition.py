@@ -84,7 +84,7 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
 
     def save_and_notify(self) -> Matter:
         """Save the matter's columns and notify its speakers; call this once, after the last entry."""
-        if any(entry.verb in speaker_marks.SPEAKER_CHANGING_VERBS for entry in self.new_entries):
+        if any(entry.verb in speaker_marks.SPEAKER_CHANGING_EVENT_TYPES for entry in self.new_entries):
             speaker_marks.update_speaker_marks(self)
         save_matter_state(self.writer, self.matter, self.state, self.saved_rounds)
         speaker_marks.save_speaker_marks(self.matter, self.saved_marks, marks := compute_speaker_marks(self.state))
