@@ -112,10 +112,10 @@ def test_lending_a_book(s: Scene) -> None:
     do(lending.hand_over_reservation, loan=loan, copy=copy)
     s.wait(days=10)
     do(lending.renew_loan, loan=loan)
-    do(lending.renew_loan, loan=loan, anyway=True, allowed=KEEPERS)
+    do(lending.renew_loan, loan=loan, override=True, allowed=KEEPERS)
     do(waiting_list.request_home_collection, loan=loan)
     do(lending.return_copy, copy=copy, station=station)
-    do(lending.record_return_condition, loan=loan, look="封面破了")
+    do(lending.record_return_condition, loan=loan, condition_note="封面破了")
     do(lending.mark_loan_lost, loan=do(lending.lend_copy, copy=copy, person=wang, station=station).loan)
 
 
@@ -152,4 +152,4 @@ def test_reserving_a_tool(s: Scene) -> None:
 
     # She cannot ask in the name of a group that she does not run, nor overrule the station's rule.
     reserve(item=drill, wish=reservations.RequestedPeriod(day, day), group=s.world.property, allowed=KEEPERS)
-    reserve(item=saw, wish=reservations.RequestedPeriod(day, day + timedelta(days=90)), anyway=True, allowed=KEEPERS)
+    reserve(item=saw, wish=reservations.RequestedPeriod(day, day + timedelta(days=90)), override=True, allowed=KEEPERS)

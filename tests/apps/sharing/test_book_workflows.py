@@ -43,13 +43,13 @@ def test_a_returned_book_goes_to_who_asked_first_then_to_the_next(town: Town) ->
     assert ask(town.after(hours=1), book, wang) == first
     with pytest.raises(Refusal, match="有读者在等"):
         lending.renew_loan(loan=Loan.objects.get(state="out"), by=own(town.keeper), now=town.after(days=20).now)
-    assert town.back(book).kept_for == first
+    assert town.back(book).reserved_for == first
     assert "老街" not in Notification.objects.get(person=wang).text
-    assert town.lend(book, li).against == ["这一本是给排在前面的读者留的。"]
+    assert town.lend(book, li).objections == ["这一本是给排在前面的读者留的。"]
     ring_everybody(town.now)
     request_expiry.expire_loan_requests(now=town.after(days=11).now)
     assert states() == [("周守书", "back"), ("王桂芳", "dropped"), ("李志强", "ready")]
-    town.lend(book, wang, anyway=True)
+    town.lend(book, wang, override=True)
     assert states()[2:] == [("李志强", "asked"), ("王桂芳", "out")]
     assert sound()
 
@@ -57,7 +57,7 @@ def test_a_returned_book_goes_to_who_asked_first_then_to_the_next(town: Town) ->
 def test_a_book_on_the_shelf_that_is_lent_comes_back_first(town: Town) -> None:
     book = town.add("老街")
     town.lend(book, town.world.wang)
-    assert town.after(days=3).lend(book, town.world.li).back
+    assert town.after(days=3).lend(book, town.world.li).was_returned_first
     assert states() == [("王桂芳", "back"), ("李志强", "out")]
 
 
@@ -90,7 +90,7 @@ def test_the_most_specific_rule_holds_alone_from_its_day(town: Town) -> None:
         10,
         20,
     ]
-    assert stations.get_lending_terms(atlas, town.city, today).why == "这一样东西的规矩：定了3"
+    assert stations.get_lending_terms(atlas, town.city, today).source_label == "这一样东西的规矩：定了3"
 
 
 def test_fifty_books_travel_with_one_scan_and_what_is_lent_stays(town: Town) -> None:
@@ -129,7 +129,7 @@ def test_a_stocktake_over_two_days(town: Town) -> None:
     assert list(stocktaking_queries.list_missing_copies(running)) == [gone]
     stocktaking.finish_stocktake(station=town.city, write_off=True, **town.how)
     assert list(Copy.objects.filter(state="lost")) == [gone]
-    assert town.back(gone).found
+    assert town.back(gone).was_lost
     assert sound()
 
 

@@ -42,21 +42,25 @@ def test_the_sixth_book_is_refused_and_only_her_own_books_that_are_out_count(tow
     town.lend(town.add("梯子", kind="tool"), wang)
     town.ask(town.add("等的书"), wang)
     town.lend(town.add("书4"), town.world.li)
-    assert [town.lend(book, wang).against for book in books[:5]] == [[]] * 5
+    assert [town.lend(book, wang).objections for book in books[:5]] == [[]] * 5
     refused = town.lend(books[5], wang)
-    assert (refused.loan, refused.against, refused.firm) == (None, [f"同一类已经有 5 件，一次最多 5 件{USUAL}"], False)
+    assert (refused.loan, refused.objections, refused.cannot_override) == (
+        None,
+        [f"同一类已经有 5 件，一次最多 5 件{USUAL}"],
+        False,
+    )
     town.back(books[0])
     assert town.lend(books[5], wang).loan.overruled is False
-    assert town.lend(books[6], wang, anyway=True).loan.overruled is True
+    assert town.lend(books[6], wang, override=True).loan.overruled is True
 
 
 def test_a_tool_is_lent_from_14_and_a_vehicle_from_18(town: Town) -> None:
     ladder, tricycle = town.add("梯子", kind="tool"), town.add("三轮车", kind="vehicle")
     young = town.lend(ladder, town.person("小满", 2014))
-    assert (young.loan, young.firm) == (None, False)
+    assert (young.loan, young.cannot_override) == (None, False)
     assert town.lend(ladder, town.person("小雪", 2013)).loan.state == "out"
-    young = town.lend(tricycle, town.person("立夏", 2010), anyway=True)
-    assert (young.loan, young.firm) == (None, True)
+    young = town.lend(tricycle, town.person("立夏", 2010), override=True)
+    assert (young.loan, young.cannot_override) == (None, True)
     assert town.lend(tricycle, town.person("立秋", 2009)).loan.state == "out"
 
 
@@ -66,10 +70,10 @@ def test_a_second_scan_within_five_seconds_is_no_return(town: Town) -> None:
         town.lend(copy, town.world.wang)
     town.at("2027-03-01 10:00:04.999")
     assert town.lend(book, town.world.li).loan.state == "asked"
-    refused = town.lend(ladder, town.world.li, anyway=True)
-    assert (refused.against, refused.firm) == (["刚刚借给别人了。"], True)
+    refused = town.lend(ladder, town.world.li, override=True)
+    assert (refused.objections, refused.cannot_override) == (["刚刚借给别人了。"], True)
     lent = town.at("2027-03-01 10:00:05").lend(book, town.world.li)
-    assert (lent.back, lent.loan.state) == (True, "out")
+    assert (lent.was_returned_first, lent.loan.state) == (True, "out")
 
 
 def test_a_book_is_renewed_twice_for_30_days_from_that_day(town: Town) -> None:
@@ -80,7 +84,7 @@ def test_a_book_is_renewed_twice_for_30_days_from_that_day(town: Town) -> None:
     assert renew(town, loan, "2027-04-05 10:00") == ("", "2027-05-04", 2)
     assert renew(town, loan, "2027-05-01 10:00") == (f"最多续借 2 次{USUAL}", "2027-05-04", 2)
     assert (stored(loan).overruled, stored(loan).ends_at) == (False, None)
-    assert renew(town, loan, "2027-05-01 10:00", anyway=True) == ("", "2027-05-30", 3)
+    assert renew(town, loan, "2027-05-01 10:00", override=True) == ("", "2027-05-30", 3)
     assert stored(loan).overruled
     town.back(loan.copy)
     assert renew(town, loan, "2027-05-02 10:00") == ("现在没有借着，不用续借。", "2027-05-30", 3)
@@ -90,7 +94,7 @@ def test_scanning_her_own_book_renews_it(town: Town) -> None:
     book = town.add("老街")
     town.lend(book, town.world.wang)
     lent = town.at("2027-03-20 10:00").lend(book, town.world.wang)
-    assert (lent.again, lent.loan.due_on, Loan.objects.count()) == (True, day("2027-04-18"), 1)
+    assert (lent.already_borrowed, lent.loan.due_on, Loan.objects.count()) == (True, day("2027-04-18"), 1)
 
 
 def test_renewing_never_shortens_a_loan_and_does_nothing_on_its_first_day(town: Town) -> None:
@@ -140,8 +144,8 @@ def test_a_tool_is_lent_up_to_the_eve_of_a_promised_day(town: Town) -> None:
 
     dues = [str(lend_before(promised).loan.due_on) for promised in ("2027-03-02", "2027-03-07", "2027-03-08")]
     assert dues == ["2027-03-01", "2027-03-06", "2027-03-07"]
-    assert lend_before("2027-03-01").against == ["今天已经答应借给别人了。"]
-    assert lend_before("2027-03-01", anyway=True).loan.due_on == day("2027-03-01")
+    assert lend_before("2027-03-01").objections == ["今天已经答应借给别人了。"]
+    assert lend_before("2027-03-01", override=True).loan.due_on == day("2027-03-01")
 
 
 def test_a_promised_thing_is_handed_over_from_the_day_before_until_its_end(town: Town) -> None:
@@ -170,7 +174,7 @@ def test_the_limit_does_not_hold_back_what_was_promised(town: Town) -> None:
 
 def test_a_key_that_is_back_before_the_hour_leaves_the_room_promised(town: Town) -> None:
     hall = town.add_room("礼堂")
-    assert town.lend(hall, town.world.wang, anyway=True).against == ["场地要先约好日子，再来拿钥匙。"]
+    assert town.lend(hall, town.world.wang, override=True).objections == ["场地要先约好日子，再来拿钥匙。"]
     (loan,) = town.promise(hall, town.world.wang, "2027-03-01", hours=(14, 16))
     town.lend(hall, town.world.wang)
     town.at("2027-03-01 13:59").back(hall)
@@ -203,7 +207,7 @@ def test_what_went_out_is_looked_over_and_damage_needs_a_word(town: Town) -> Non
     assert "哪里坏了" in refusal_of(lending.record_return_condition, loan=loan, broken=True, **town.how)
     lending.record_return_condition(loan=loan, **town.how)
     assert (stored(loan).state, stored(loan).copy.state, stored(loan).photo) == ("back", "kept", None)
-    lending.record_return_condition(loan=loan, broken=True, look="断了一档", **town.how)
+    lending.record_return_condition(loan=loan, broken=True, condition_note="断了一档", **town.how)
     assert (stored(loan).look_back, stored(loan).copy.state) == ("断了一档", "broken")
 
 
@@ -216,7 +220,7 @@ def test_a_book_is_returned_anywhere_and_a_tool_only_at_home(town: Town) -> None
 def test_nothing_withdrawn_is_lent_and_nothing_to_somebody_who_left(town: Town) -> None:
     book, gone = town.add("老街"), town.world.li
     gone.left_on = day("2027-02-01")
-    assert town.lend(book, gone).against == ["登记上李志强已经不在这里住了。"]
+    assert town.lend(book, gone).objections == ["登记上李志强已经不在这里住了。"]
     Copy.objects.update(state="withdrawn")
     assert refusal_of(town.lend, book, town.world.wang).startswith("《老街》已经剔除了")
 

@@ -167,12 +167,12 @@ def test_her_book_comes_back_next_door(town: Town) -> None:
     wang, book = town.world.wang, town.add("老街")
     town.lend(book, town.world.li)
     loan = town.ask(book, wang)
-    assert town.back(book, town.village).wanted_by == loan
+    assert town.back(book, town.village).home_station_request == loan
     assert "您等的书现在在银杏书屋" in ring(wang, town.now)[0]
     assert tasks(town) == ["桂花图书室 · 书在别的借用点，需要送回"]
     book.refresh_from_db()
-    assert town.lend(book, town.keeper).against == ["桂花图书室有读者在等这本书，请送回去。"]
-    assert town.back(book, town.city).kept_for == loan
+    assert town.lend(book, town.keeper).objections == ["桂花图书室有读者在等这本书，请送回去。"]
+    assert town.back(book, town.city).reserved_for == loan
     assert hears(town, wang) == ["您等的书在桂花图书室留好了，请在3月11日以前来拿。"]
     assert (tasks(town), sound()) == ([], True)
 
@@ -218,7 +218,7 @@ def test_a_keeper_sees_who_is_next_before_she_extends_a_loan_over_her_day(town: 
     ring(li, town.now)
     client = signed_in("office-1", "office", town.world.street)
     assert "相关的安排（1）" in client.get(f"/desk/lend/loan/{loan.uuid}/?do=renew").text
-    lending.renew_loan(loan=loan, anyway=True, **town.at("2027-03-05 10:00").how)
+    lending.renew_loan(loan=loan, override=True, **town.at("2027-03-05 10:00").how)
     assert "先别白跑" in ring(li, town.now)[0]
 
 

@@ -73,7 +73,7 @@ def test_a_tool_is_reserved_for_at_most_seven_days_both_ends_counted(town: Town)
         **town.how,
     }
     assert "一次最多借 7 天" in refusal_of(reservations.reserve_item, **long)
-    assert reservations.reserve_item(anyway=True, **long)[0].overruled
+    assert reservations.reserve_item(override=True, **long)[0].overruled
 
 
 def test_three_requests_for_tools_are_open_at_once_and_a_weekly_one_counts_once(town: Town) -> None:
@@ -85,7 +85,7 @@ def test_three_requests_for_tools_are_open_at_once_and_a_weekly_one_counts_once(
     assert "已经有 3 件，一次最多 3 件" in refusal_of(town.reserve, ladder, wang, "2027-03-05")
     waiting_list.cancel_loan_request(loan=weekly[1], **town.how)
     assert [stored(loan).state for loan in weekly] == ["asked", "dropped", "asked", "asked"]
-    waiting_list.cancel_loan_request(loan=weekly[0], whole=True, **town.how)
+    waiting_list.cancel_loan_request(loan=weekly[0], whole_series=True, **town.how)
     assert refusal_of(town.reserve, ladder, wang, "2027-03-05") == ""
 
 

@@ -16,7 +16,7 @@ from mulin.apps.sharing.rules.lending_terms import (
     select_lending_terms,
 )
 
-TERMS = LendingTerms(most=3, days=7, renewals=1, least_age=14, why="规矩")
+TERMS = LendingTerms(most=3, days=7, renewals=1, least_age=14, source_label="规矩")
 
 
 def may(day: int, hour: int = 0, minute: int = 0) -> datetime:
@@ -37,7 +37,7 @@ def rule(pk: int, starts: int, *, station: int | None = None, item: int | None =
     [("book", (5, 30, 2, 0)), ("tool", (3, 7, 1, 14)), ("vehicle", (1, 2, 0, 18)), ("room", (3, 3, 0, 18))],
 )
 def test_the_usual_terms_hold_without_a_rule(kind: str, figures: tuple[int, int, int, int]) -> None:
-    assert select_lending_terms([], kind) == LendingTerms(*figures, why="还没有另定，照通常的规矩")
+    assert select_lending_terms([], kind) == LendingTerms(*figures, source_label="还没有另定，照通常的规矩")
 
 
 @pytest.mark.parametrize(

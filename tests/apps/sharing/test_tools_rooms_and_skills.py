@@ -100,7 +100,7 @@ def test_a_child_gets_no_tricycle_and_no_keeper_answers_his_own_request(town: To
     tricycle, child = town.add("电动三轮车", town.village, kind="vehicle"), town.person("小满", town.now.year - 15)
     with pytest.raises(Refusal, match="要满 18 岁"):
         want(town, tricycle, child, 1)
-    assert town.lend(tricycle, child, anyway=True).firm
+    assert town.lend(tricycle, child, override=True).cannot_override
     his, hers = want(town, tricycle, town.keeper, 1), want(town, tricycle, town.world.wang, 1)
     how: dict[str, Any] = {"by": own(town.keeper), "now": town.now}
     with pytest.raises(Refusal, match="您自己"):
@@ -112,10 +112,12 @@ def test_a_child_gets_no_tricycle_and_no_keeper_answers_his_own_request(town: To
 def test_handed_over_and_taken_back_broken_with_a_photo(town: Town) -> None:
     drill = town.add("电钻", town.village, kind="tool")
     (loan,) = agree(town, want(town, drill, town.world.wang, 1)).given
-    lending.hand_over_reservation(loan=loan, copy=drill, look="少一个钻头", **town.how)
-    lending.record_return_condition(loan=loan, look="线断了", photo=photo(), broken=True, **town.after(days=1).how)
+    lending.hand_over_reservation(loan=loan, copy=drill, condition_note="少一个钻头", **town.how)
+    lending.record_return_condition(
+        loan=loan, condition_note="线断了", photo=photo(), broken=True, **town.after(days=1).how
+    )
     assert Loan.objects.values_list("state", "look_out", "look_back").get() == ("back", "少一个钻头", "线断了")
-    assert town.lend(drill, town.world.li).against == ["登记着坏了，还没有修好。"]
+    assert town.lend(drill, town.world.li).objections == ["登记着坏了，还没有修好。"]
     path = reverse("sharing:photo", args=[loan.uuid])
     assert [with_card(one).get(path).status_code for one in (town.keeper, town.world.li)] == [200, 404]
     assert sound()
@@ -152,7 +154,7 @@ def test_she_is_told_when_what_was_kept_for_her_goes_to_another(town: Town) -> N
     waiting_list.request_book(item=book.item, person=wang, station=town.city, by=own(wang), now=town.now)
     agree(town, want(town, ladder, wang, 0))
     for copy, thing in ((book, "图书"), (ladder, "“梯子”")):
-        assert town.lend(copy, town.world.li, anyway=True).loan
+        assert town.lend(copy, town.world.li, override=True).loan
         assert f"给您留的{thing}现在不在" in told(wang)
 
 

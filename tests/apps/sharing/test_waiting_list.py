@@ -48,7 +48,7 @@ def test_a_request_lapses_after_ninety_days_and_asking_again_does_not_prolong_it
 def test_a_reader_whose_copy_went_to_another_waits_ninety_days_anew(town: Town) -> None:
     book = town.add("老街")
     loan = town.ask(book, town.world.wang)
-    town.at("2027-03-05 10:00").lend(book, town.world.li, anyway=True)
+    town.at("2027-03-05 10:00").lend(book, town.world.li, override=True)
     assert (standing(loan), stored(loan).asked_at) == (("asked", "2027-06-03"), moment("2027-03-01 00:30"))
 
 
@@ -69,7 +69,7 @@ def test_each_station_has_its_own_queue_in_the_order_of_asking(town: Town) -> No
     first = town.at("2027-03-02 10:00").ask(here, town.world.li)
     elsewhere = town.at("2027-03-02 10:02").ask(there, town.person("小满"))
     assert loans.compute_queue_positions([here.item_id]) == {first.pk: 1, second.pk: 2, elsewhere.pk: 1}
-    assert town.back(here).kept_for == first
+    assert town.back(here).reserved_for == first
     assert loans.compute_queue_positions([here.item_id]) == {second.pk: 1, elsewhere.pk: 1}
     town.add("老街", count=2)
     assert [stored(loan).state for loan in (first, second, elsewhere)] == ["ready", "ready", "asked"]

@@ -90,7 +90,7 @@ class Copy(models.Model):
     class State(models.TextChoices):
         """The physical states of a copy, which decide whether it can be lent."""
 
-        KEPT = "kept", _("可以借")
+        KEPT = "kept", _("可以借")  # in stock and in good order, whether on the shelf or on loan
         TRAVELLING = "travelling", _("在书箱里，正在路上")
         BROKEN = "broken", _("坏了，等着修")
         LOST = "lost", _("丢了")
@@ -125,7 +125,7 @@ class Loan(models.Model):
         """The states of a loan, from requested to returned, lost, missed or cancelled."""
 
         ASKED = "asked", _("在等")
-        READY = "ready", _("留好了")
+        READY = "ready", _("留好了")  # a book is held for collection, or a reservation is approved
         OUT = "out", _("借出去了")
         BACK = "back", _("还回来了")
         LOST = "lost", _("丢了")
@@ -169,18 +169,19 @@ class Loan(models.Model):
     out_at = models.DateTimeField(null=True)
     closed_at = models.DateTimeField(null=True)
     due_on = models.DateField()
-    confirm_by = models.DateField(null=True)  # a weekly taker says by then that she still comes
-    reminded = models.BooleanField(default=False)
-    untold = models.BooleanField(default=False, db_default=False)  # her time to fetch or confirm has not begun
+    confirm_by = models.DateField(null=True)  # a weekly reservation lapses unless confirmed by then
+    reminded = models.BooleanField(default=False)  # the borrower was asked for that confirmation
+    # The notice has not reached the borrower yet, so the time to collect or confirm has not begun.
+    untold = models.BooleanField(default=False, db_default=False)
     fetch_on = models.DateField(null=True)  # the open day on which a tool or vehicle is handed over
     reminder = models.PositiveSmallIntegerField(choices=Reminder.choices, default=0, db_default=0)
     renewals = models.PositiveSmallIntegerField(default=0)
-    to_door = models.BooleanField(default=False)
-    overruled = models.BooleanField(default=False)
-    words = models.CharField(max_length=200, blank=True)
-    answer = models.CharField(max_length=200, blank=True)
-    look_out = models.CharField(max_length=200, blank=True)
-    look_back = models.CharField(max_length=200, blank=True)
+    to_door = models.BooleanField(default=False)  # a neighbour delivers or collects the book
+    overruled = models.BooleanField(default=False)  # a keeper overrode an objection
+    words = models.CharField(max_length=200, blank=True)  # the borrower's note on the request
+    answer = models.CharField(max_length=200, blank=True)  # the keeper's reason for declining
+    look_out = models.CharField(max_length=200, blank=True)  # condition when handed over
+    look_back = models.CharField(max_length=200, blank=True)  # condition when returned
     photo = models.ForeignKey("records.Attachment", on_delete=models.SET_NULL, null=True, related_name="+")
 
     class Meta:
@@ -224,7 +225,7 @@ class Rule(models.Model):
     kind = models.CharField(max_length=8, choices=ItemKind.choices)
     station = models.ForeignKey(Station, on_delete=models.CASCADE, null=True, related_name="+")
     item = models.ForeignKey(Item, on_delete=models.CASCADE, null=True, related_name="+")
-    most = models.PositiveSmallIntegerField()
+    most = models.PositiveSmallIntegerField()  # items of this kind that one borrower may have at a time
     days = models.PositiveSmallIntegerField()
     renewals = models.PositiveSmallIntegerField()
     least_age = models.PositiveSmallIntegerField()

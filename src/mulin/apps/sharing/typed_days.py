@@ -11,8 +11,8 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.sharing.actions import reminders
-from mulin.apps.sharing.actions.lending import compute_due_date
 from mulin.apps.sharing.models import LENT_STATES, Loan
+from mulin.apps.sharing.queries.due_dates import compute_due_date
 from mulin.apps.sharing.queries.stations import get_lending_terms, is_station_keeper
 from mulin.core.records.day_corrections import (
     CorrectableDate,

@@ -116,9 +116,10 @@ def _submit_book_request(request: Request, item: Item, person: Person, data: dic
 
 def _submit_reservation(request: Request, item: Item, person: Person, form: LoanRequestForm, now: datetime) -> bool:
     """Reserve a thing or room and report the result; return whether any requested date was available."""
-    said = {name: form.cleaned_data[name] for name in ("group", "words", "key", "anyway") if name in form.fields}
+    options = {name: form.cleaned_data[name] for name in ("group", "words", "key") if name in form.fields}
+    options["override"] = form.cleaned_data.get("anyway", False)
     rows = reservations.reserve_item(
-        item=item, person=person, wish=form.to_requested_period(), by=request.viewer, now=now, **said
+        item=item, person=person, wish=form.to_requested_period(), by=request.viewer, now=now, **options
     )
     missed = [loan for loan in rows if loan.state == State.MISSED]
     days = _("、").join(format_short_date(to_local_date(get_requested_span(loan)[0])) for loan in missed)

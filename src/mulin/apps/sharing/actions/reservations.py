@@ -114,7 +114,7 @@ def reserve_item(
     now: datetime,
     group: Group | None = None,
     words: str = "",
-    anyway: bool = False,
+    override: bool = False,
     key: str = "",
 ) -> list[Loan]:
     """Request a tool, vehicle or room, and return one loan for each date.
@@ -150,7 +150,7 @@ def reserve_item(
             rule.describe_quantity_objection(open_ones.count()),
         )
         against = " ".join(filter(None, reasons))
-        require(not against or (keeper and anyway), against)
+        require(not against or (keeper and override), against)
         series, rows, open_days = uuid4(), [], OpenDays()
         for starts, ends in spans:
             loan = build_loan_request(item, person, station, now)
@@ -254,7 +254,7 @@ def decline_reservation(*, loan: Loan, answer: str, by: Viewer, now: datetime) -
 def confirm_weekly_reservation(*, loan: Loan, by: Viewer, now: datetime) -> date:
     """Keep a weekly reservation for another quarter; return the day by which it must be confirmed again."""
     with transaction.atomic():
-        loan, until = lock_loan(loan, by, now, hers_too=True), to_local_date(now) + QUARTER
+        loan, until = lock_loan(loan, by, now, allow_borrower=True), to_local_date(now) + QUARTER
         weekly = _list_open_dates(loan).exclude(confirm_by=None)
         if weekly.filter(reminded=True).exists():
             notices.withdraw_loan_notices(loan, now)

@@ -36,13 +36,13 @@ def lock_item(item: int) -> Item:
     return Item.objects.select_for_update(no_key=True).get(pk=item)
 
 
-def lock_loan(loan: Loan, by: Viewer, now: datetime, *, hers_too: bool = False) -> Loan:
-    """Lock a loan's item and reload the loan; 404 unless the actor is a keeper or, with `hers_too`, the borrower."""
+def lock_loan(loan: Loan, by: Viewer, now: datetime, *, allow_borrower: bool = False) -> Loan:
+    """Lock a loan's item and reload the loan; 404 unless the actor is a keeper or, if allowed, the borrower."""
     lock_item(loan.item_id)
-    row = Loan.objects.select_related(*loans.JOINS).get(pk=loan.pk)
-    if not ((hers_too and is_actor_person(row.person, by)) or is_station_keeper(by, row.station, now)):
+    locked = Loan.objects.select_related(*loans.JOINS).get(pk=loan.pk)
+    if not ((allow_borrower and is_actor_person(locked.person, by)) or is_station_keeper(by, locked.station, now)):
         raise Http404
-    return row
+    return locked
 
 
 def is_actor_person(person: Person | None, by: Viewer) -> bool:
@@ -69,10 +69,10 @@ def require_may_request_loan(person: Person, station: Station, by: Viewer, now: 
 
     The actor must be the borrower, a worker of the borrower's place, or a keeper of the station.
     """
-    may = (
+    allowed = (
         is_actor_person(person, by) or by.can(LEND_PERMISSION, person.place_path) or is_station_keeper(by, station, now)
     )
-    require(may, _("替别处的居民借，只能借您管的借用点的。"))
+    require(allowed, _("替别处的居民借，只能借您管的借用点的。"))
     require(person.left_on is None, _("%(name)s已经不在这里住了，不能再约。") % {"name": person.name})
     require(
         not is_permanently_closed(station.facility, to_local_date(now)),
@@ -93,18 +93,20 @@ def request_book(
     require_may_request_loan(person, station, by, now)
     with transaction.atomic():
         item = lock_item(item.pk)
-        there = Copy.objects.filter(item=item, station=station).exclude(state__in=GONE_STATES)
-        require(item.is_book and there.exists(), _("这个借用点没有这本书。"))
-        hers = list(
+        station_copies = Copy.objects.filter(item=item, station=station).exclude(state__in=GONE_STATES)
+        require(item.is_book and station_copies.exists(), _("这个借用点没有这本书。"))
+        borrower_loans = list(
             Loan.objects.filter(person=person, item__kind=ItemKind.BOOK, state__in=(State.ASKED, *HOLDING_STATES))
         )
-        loan = next((one for one in hers if one.item_id == item.pk), None)
+        loan = next((other for other in borrower_loans if other.item_id == item.pk), None)
         if loan is None:
-            rule = get_lending_terms(item, station, to_local_date(now))
-            against = rule.describe_age_objection(person.birth_year, to_local_date(now), person.birth_date)
-            if not against and not is_station_keeper(by, station, now):
-                against = rule.describe_quantity_objection(sum(one.state in WAITING_STATES for one in hers))
-            require(not against, against)
+            terms = get_lending_terms(item, station, to_local_date(now))
+            objection = terms.describe_age_objection(person.birth_year, to_local_date(now), person.birth_date)
+            if not objection and not is_station_keeper(by, station, now):
+                objection = terms.describe_quantity_objection(
+                    sum(other.state in WAITING_STATES for other in borrower_loans)
+                )
+            require(not objection, objection)
             loan = build_loan_request(item, person, station, now)
         require(loan.state != State.OUT, _("这本书已经借着了。"))
         if to_door and not loan.to_door:
@@ -123,18 +125,20 @@ def assign_free_copies(item: Item, now: datetime, *, by: Viewer = SYSTEM) -> Non
 
     A reader whose held copy has gone goes back into the queue at the old position, and is told.
     """
-    live = loans.list_open_loans(item) if item.is_book else []
-    waiting = [loan for loan in live if loan.state in WAITING_STATES]
+    open_loans = loans.list_open_loans(item) if item.is_book else []
+    waiting = [loan for loan in open_loans if loan.state in WAITING_STATES]
     if not waiting:
         return
-    kept = Copy.objects.filter(item=item, state=Copy.State.KEPT).order_by("pk")
-    free = dict(
-        kept.exclude(pk__in=[one.copy_id for one in live if one.state == State.OUT]).values_list("pk", "station")
+    lendable = Copy.objects.filter(item=item, state=Copy.State.KEPT).order_by("pk")
+    station_by_free_copy = dict(
+        lendable.exclude(pk__in=[other.copy_id for other in open_loans if other.state == State.OUT]).values_list(
+            "pk", "station"
+        )
     )
-    promised = [loan for loan in waiting if loan.copy_id]
-    for loan in promised:
-        if loan.copy_id and free.get(loan.copy_id) == loan.station_id:
-            del free[loan.copy_id]
+    holding_a_copy = [loan for loan in waiting if loan.copy_id]
+    for loan in holding_a_copy:
+        if loan.copy_id and station_by_free_copy.get(loan.copy_id) == loan.station_id:
+            del station_by_free_copy[loan.copy_id]
         else:
             loan.state, loan.copy, loan.due_on = State.ASKED, None, to_local_date(now) + QUEUE_PERIOD
             loan.untold = False
@@ -142,12 +146,14 @@ def assign_free_copies(item: Item, now: datetime, *, by: Viewer = SYSTEM) -> Non
             notices.withdraw_loan_notices(loan, now)
             _cancel_home_delivery(loan, now)
     for loan in waiting:
-        copy = next((key for key, station in free.items() if station == loan.station_id), None)
-        if loan.state == State.ASKED and copy:
-            del free[copy]
+        copy_id = next(
+            (free_copy_id for free_copy_id, station in station_by_free_copy.items() if station == loan.station_id), None
+        )
+        if loan.state == State.ASKED and copy_id:
+            del station_by_free_copy[copy_id]
             loan.state, loan.copy_id, loan.due_on = (
                 State.READY,
-                copy,
+                copy_id,
                 response_deadlines.compute_response_deadline(loan, now),
             )
             loan.untold = not loan.to_door
@@ -157,21 +163,23 @@ def assign_free_copies(item: Item, now: datetime, *, by: Viewer = SYSTEM) -> Non
                 _request_home_delivery(loan, now)
             else:
                 response_deadlines.notify_of_deadline(loan, now, by=by)
-        elif loan.state == State.ASKED and loan in promised:
+        elif loan.state == State.ASKED and loan in holding_a_copy:
             notices.notify_borrower(loan, notices.NO_LONGER_THERE, now, by=by)
 
 
 def assign_copies_of_items(items: Iterable[int], now: datetime) -> None:
     """Assign free copies to waiting readers, for each of these items that has a queue."""
-    wanted = set(Loan.objects.filter(state__in=WAITING_STATES, item__kind=ItemKind.BOOK).values_list("item", flat=True))
+    items_with_queue = set(
+        Loan.objects.filter(state__in=WAITING_STATES, item__kind=ItemKind.BOOK).values_list("item", flat=True)
+    )
     # Items are locked in key order, to avoid deadlocks.
-    for key in sorted(wanted.intersection(items)):
-        assign_free_copies(lock_item(key), now)
+    for item_id in sorted(items_with_queue.intersection(items)):
+        assign_free_copies(lock_item(item_id), now)
 
 
-def _request_home_delivery(loan: Loan, now: datetime, *, back: bool = False) -> None:
+def _request_home_delivery(loan: Loan, now: datetime, *, is_return: bool = False) -> None:
     if loan.person:
-        publish_event(BringingWanted(str(loan.person.uuid), loan.station.facility.name, back, now))
+        publish_event(BringingWanted(str(loan.person.uuid), loan.station.facility.name, is_return, now))
 
 
 def _cancel_home_delivery(loan: Loan, now: datetime) -> None:
@@ -187,12 +195,12 @@ def _cancel_home_delivery(loan: Loan, now: datetime) -> None:
 def request_home_collection(*, loan: Loan, by: Viewer, now: datetime) -> None:
     """Ask for a neighbour to collect a borrowed book from the borrower's home."""
     with transaction.atomic():
-        loan = lock_loan(loan, by, now, hers_too=True)
+        loan = lock_loan(loan, by, now, allow_borrower=True)
         require(loan.state == State.OUT and loan.item.is_book, _("这本书现在没有借出去。"))
         require(loan.person and not loan.person.left_on, _("借的人已经不在这里住了。"))
         loan.to_door = True
         loan.save(update_fields=["to_door"])
-        _request_home_delivery(loan, now, back=True)
+        _request_home_delivery(loan, now, is_return=True)
 
 
 def close_loan(loan: Loan, state: str, now: datetime, why: str = "") -> None:
@@ -204,27 +212,30 @@ def close_loan(loan: Loan, state: str, now: datetime, why: str = "") -> None:
 
 def require_no_competing_request(rows: list[Loan], by: Viewer, now: datetime) -> None:
     """Refuse if the keeper who ends somebody's reservation has a request of their own for the same dates."""
-    own = [one for one in loans.list_open_loans(rows[0].item) if is_actor_person(one.person, by)] if rows else []
+    own_requests = (
+        [loan for loan in loans.list_open_loans(rows[0].item) if is_actor_person(loan.person, by)] if rows else []
+    )
     require(
-        not any(loans.list_competing_requests(one, own, now) for one in rows), _("您自己也要借这一天，请别人来答复。")
+        not any(loans.list_competing_requests(loan, own_requests, now) for loan in rows),
+        _("您自己也要借这一天，请别人来答复。"),
     )
 
 
-def cancel_loan_request(*, loan: Loan, by: Viewer, now: datetime, whole: bool = False) -> None:
-    """Cancel one date of a loan request, or with `whole` every date that is still to come.
+def cancel_loan_request(*, loan: Loan, by: Viewer, now: datetime, whole_series: bool = False) -> None:
+    """Cancel one date of a loan request, or with `whole_series` every date that is still to come.
 
     The borrower is notified if a keeper cancels on her behalf.
     """
     with transaction.atomic():
-        loan = lock_loan(loan, by, now, hers_too=True)
-        rows = Loan.objects.filter(series=loan.series, state__in=WAITING_STATES)
-        ended = list(rows if whole else rows.filter(pk=loan.pk))
+        loan = lock_loan(loan, by, now, allow_borrower=True)
+        waiting = Loan.objects.filter(series=loan.series, state__in=WAITING_STATES)
+        to_cancel = list(waiting if whole_series else waiting.filter(pk=loan.pk))
         if not is_actor_person(loan.person, by):
-            require_no_competing_request(ended, by, now)
-        for one in ended:
-            close_loan(one, State.DROPPED, now)
-        if ended:
-            if not rows.all().exists():
+            require_no_competing_request(to_cancel, by, now)
+        for request in to_cancel:
+            close_loan(request, State.DROPPED, now)
+        if to_cancel:
+            if not waiting.all().exists():
                 notices.withdraw_loan_notices(loan, now)
             notices.notify_borrower(loan, notices.DROPPED, now, by=by)
         assign_free_copies(loan.item, now)

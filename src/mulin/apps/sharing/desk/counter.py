@@ -56,7 +56,8 @@ def find_scanned_reader(request: Request, within: timedelta) -> Person | None:
 class LendingCounter:
     """The handler of one submission of scans at the lending counter.
 
-    `choices` are the copies to choose from, or the one copy to which the objections in `against` apply.
+    `choices` are the copies to choose from, or the one copy to which `objections` apply.
+    `loan_to_inspect` is a loan of a thing just returned, whose condition the keeper is invited to record.
     """
 
     request: Request
@@ -64,147 +65,164 @@ class LendingCounter:
     now: datetime
     reader: Person | None
     choices: list[Copy] = field(default_factory=list)
-    against: list[str] = field(default_factory=list)
-    look_at: Loan | None = None
+    objections: list[str] = field(default_factory=list)
+    loan_to_inspect: Loan | None = None
 
     def handle_scan(self, text: str) -> None:
         """Handle one scanned text, which may be a copy, a box, or a reader's card or name."""
-        found = scanning.find_copies_by_code(text, self.station)
-        if len(found) > 1:
-            self.choices = found
-        elif found:
-            self.lend_or_return(found[0])
+        copies = scanning.find_copies_by_code(text, self.station)
+        if len(copies) > 1:
+            self.choices = copies
+        elif copies:
+            self.lend_or_return(copies[0])
         elif box := scanning.find_box_by_barcode(text):
             self.handle_box_scan(box)
         else:
-            if not text.isdecimal():  # another person stands there: nothing more goes to the last, found or not
+            # A name or a card means that the next person has come. Forget the previous reader first, so that
+            # nothing more is lent to them if the lookup fails. Digits alone may be a mistyped barcode.
+            if not text.isdecimal():
                 self.reader = None
             self.reader = scanning.identify_reader(text, self.request.viewer)
 
-    def lend_or_return(self, copy: Copy, *, anyway: bool = False) -> None:
+    def lend_or_return(self, copy: Copy, *, override: bool = False) -> None:
         """Lend a copy to the current reader, or return it if there is no reader."""
         if self.reader is None:
             self._return_copy(copy)
             return
-        by, facts = self.request.viewer, {"thing": copy.item, "name": self.reader.name}
-        lent = lending.lend_copy(
-            copy=copy, person=self.reader, station=self.station, by=by, now=self.now, anyway=anyway
+        by, params = self.request.viewer, {"thing": copy.item, "name": self.reader.name}
+        result = lending.lend_copy(
+            copy=copy, person=self.reader, station=self.station, by=by, now=self.now, override=override
         )
-        if lent.back:
-            messages.info(self.request, _("%(thing)s还记在上一位名下，先还回来了。") % facts)
-        if lent.firm:
-            raise Refusal(_("%(thing)s没有借出：%(why)s") % (facts | {"why": " ".join(lent.against)}))
-        if lent.loan is None:
-            self.choices, self.against = [copy], lent.against
-        elif lent.loan.state != Loan.State.OUT:
-            messages.warning(self.request, _("%(thing)s刚刚借给别人了。%(name)s已经排上队，有了就留着。") % facts)
-        elif lent.again:
-            said = _("%(thing)s本来就在%(name)s名下，借到%(day)s。是来还的话，先按回车，再扫一次。")
-            messages.warning(self.request, said % (facts | {"day": format_short_date(lent.loan.due_on)}))
+        if result.was_returned_first:
+            messages.info(self.request, _("%(thing)s还记在上一位名下，先还回来了。") % params)
+        if result.cannot_override:
+            raise Refusal(_("%(thing)s没有借出：%(why)s") % (params | {"why": " ".join(result.objections)}))
+        if result.loan is None:
+            self.choices, self.objections = [copy], result.objections
+        elif result.loan.state != Loan.State.OUT:
+            messages.warning(self.request, _("%(thing)s刚刚借给别人了。%(name)s已经排上队，有了就留着。") % params)
+        elif result.already_borrowed:
+            message = _("%(thing)s本来就在%(name)s名下，借到%(day)s。是来还的话，先按回车，再扫一次。")
+            messages.warning(self.request, message % (params | {"day": format_short_date(result.loan.due_on)}))
         else:
-            said = _("借出：%(thing)s，%(name)s，%(day)s以前还。")
-            messages.success(self.request, said % (facts | {"day": format_short_date(lent.loan.due_on)}))
+            message = _("借出：%(thing)s，%(name)s，%(day)s以前还。")
+            messages.success(self.request, message % (params | {"day": format_short_date(result.loan.due_on)}))
 
     def _return_copy(self, copy: Copy) -> None:
-        back = lending.return_copy(copy=copy, station=self.station, by=self.request.viewer, now=self.now)
-        facts = {"thing": copy.item}
-        if back.loan or back.found:
-            messages.success(self.request, (_("归还：%(thing)s。") if back.loan else _("找到了：%(thing)s。")) % facts)
+        result = lending.return_copy(copy=copy, station=self.station, by=self.request.viewer, now=self.now)
+        params = {"thing": copy.item}
+        if result.loan or result.was_lost:
+            messages.success(
+                self.request, (_("归还：%(thing)s。") if result.loan else _("找到了：%(thing)s。")) % params
+            )
         else:
-            messages.info(self.request, _("%(thing)s没有借出去。要借的话，请先扫卡。") % facts)
-        if back.kept_for and back.kept_for.person:
-            said = _("先别上架：这一本给%(name)s留着。") % {"name": back.kept_for.person.name}
-            messages.warning(self.request, said)
-        if back.wanted_by:
-            said = _("先别上架：刚还回的这本书，%(station)s有读者在等，请送回去。") % {
-                "station": back.wanted_by.station
+            messages.info(self.request, _("%(thing)s没有借出去。要借的话，请先扫卡。") % params)
+        if result.reserved_for and result.reserved_for.person:
+            message = _("先别上架：这一本给%(name)s留着。") % {"name": result.reserved_for.person.name}
+            messages.warning(self.request, message)
+        if result.home_station_request:
+            message = _("先别上架：刚还回的这本书，%(station)s有读者在等，请送回去。") % {
+                "station": result.home_station_request.station
             }
-            messages.warning(self.request, said)
+            messages.warning(self.request, message)
         elif self.station.pk not in (copy.station_id, copy.home_id):
             messages.info(
                 self.request, _("这本书是%(home)s的。可以先放在这里借，下回装箱送回去。") % {"home": copy.home}
             )
-        if back.loan and copy.item.kind != ItemKind.BOOK:
-            self.look_at = back.loan
+        if result.loan and copy.item.kind != ItemKind.BOOK:
+            self.loan_to_inspect = result.loan
 
     def handle_box_scan(self, box: Box) -> None:
         """Send a scanned box off, or receive it."""
         box, count = boxes.send_or_receive_box(box=box, station=self.station, by=self.request.viewer, now=self.now)
         messages.success(self.request, describe_box_status(box, count))
 
-    def query(self) -> str:
+    def build_query_string(self) -> str:
         """Return the query string that carries the station and reader to the next request."""
         query = {"at": str(self.station.uuid)}
         if self.reader:
             query["reader"] = _build_reader_token_signer(self.request).sign(str(self.reader.uuid))
-        if self.look_at:
-            query["look"] = str(self.look_at.uuid)
+        if self.loan_to_inspect:
+            query["look"] = str(self.loan_to_inspect.uuid)
         return urlencode(query)
 
     def process_scans(self, scans: list[str]) -> None:
         """Process scans in order until one needs an answer; an empty submission dismisses the reader."""
-        sent = self.request.POST
-        if chosen := parse_uuid(sent.get("copy", "")):
-            copy = Copy.objects.select_related("item").filter(uuid=chosen).first()
+        data = self.request.POST
+        # The keeper picked one of several copies, or confirmed a loan despite the objections.
+        if copy_uuid := parse_uuid(data.get("copy", "")):
+            copy = Copy.objects.select_related("item").filter(uuid=copy_uuid).first()
             if copy is None:
                 raise Http404
             if self.reader is None and "reader" in self.request.GET:
                 raise Refusal(_("隔得太久了，请再扫一次卡。"))
-            self.lend_or_return(copy, anyway="anyway" in sent)
+            self.lend_or_return(copy, override="anyway" in data)
         elif not scans:
             self.reader = None
-        for done, text in enumerate(scans, 1):
-            rest = _("后面这些还没有办，请再扫一次：%(rest)s") % {"rest": " ".join(scans[done:])[:200]}
+        for handled, text in enumerate(scans, 1):
+            unhandled_message = _("后面这些还没有办，请再扫一次：%(rest)s") % {"rest": " ".join(scans[handled:])[:200]}
             try:
                 self.handle_scan(text)
             except Refusal as refusal:
-                raise Refusal(f"{refusal} {rest}" if scans[done:] else str(refusal)) from refusal
+                raise Refusal(f"{refusal} {unhandled_message}" if scans[handled:] else str(refusal)) from refusal
             if self.choices:
-                if scans[done:]:
-                    messages.warning(self.request, rest)
+                if scans[handled:]:
+                    messages.warning(self.request, unhandled_message)
                 return
 
 
 def describe_box_status(box: Box, count: int) -> str:
     """Return the message that says where a box is after it was scanned."""
-    facts = {"count": count, "target": box.target}
+    params = {"count": count, "target": box.target}
     if box.sent_at:
-        return _("书箱送出了：%(count)s 本，去%(target)s。") % facts
-    return _("书箱在这里了：%(count)s 本，都可以借。") % facts
+        return _("书箱送出了：%(count)s 本，去%(target)s。") % params
+    return _("书箱在这里了：%(count)s 本，都可以借。") % params
 
 
 @declare_page_access(signed_in=True, post=True)
 def show_lending_counter(request: Request) -> HttpResponse:
     """Show the lending counter, where one field takes cards, names, copies and boxes, and what is pending."""
     viewer, now = request.viewer, timezone.now()
-    kept = list(stations.list_managed_stations(viewer, to_local_date(now)))
-    if not kept and viewer.can_somewhere(stations.LEND_PERMISSION):
+    managed_stations = list(stations.list_managed_stations(viewer, to_local_date(now)))
+    if not managed_stations and viewer.can_somewhere(stations.LEND_PERMISSION):
         return redirect("sharing:open")
-    station = next((one for one in kept if request.GET.get("at", str(one.uuid)) == str(one.uuid)), None)
+    station = next(
+        (
+            candidate
+            for candidate in managed_stations
+            if request.GET.get("at", str(candidate.uuid)) == str(candidate.uuid)
+        ),
+        None,
+    )
     if station is None:
         raise Http404
-    counter, wrong = LendingCounter(request, station, now, find_scanned_reader(request, READER_TOKEN_LIFETIME)), []
+    counter = LendingCounter(request, station, now, find_scanned_reader(request, READER_TOKEN_LIFETIME))
+    errors = []
     if request.method == "POST":
-        sent = ScanForm(request.POST, request.FILES)
+        form = ScanForm(request.POST, request.FILES)
         try:
-            if sent.is_valid():
-                counter.process_scans(sent.cleaned_data["scans"])
+            if form.is_valid():
+                counter.process_scans(form.cleaned_data["scans"])
         except Refusal as refusal:
-            wrong.append(str(refusal))
-        wrong += [str(error) for errors in sent.errors.values() for error in errors]
-        if not wrong and not counter.choices:
-            return redirect(f"{request.path}?{counter.query()}")
-    hers = Loan.objects.filter(person=counter.reader, station=station, state__in=OPEN_STATES).select_related("item")
+            errors.append(str(refusal))
+        errors += [str(error) for field_errors in form.errors.values() for error in field_errors]
+        if not errors and not counter.choices:
+            return redirect(f"{request.path}?{counter.build_query_string()}")
+    reader_loans = Loan.objects.filter(person=counter.reader, station=station, state__in=OPEN_STATES).select_related(
+        "item"
+    )
     context = {
         "station": station,
-        "others": [one for one in kept if one != station],
+        "others": [candidate for candidate in managed_stations if candidate != station],
         "counter": counter,
-        "action": f"{request.path}?{counter.query()}",
+        "action": f"{request.path}?{counter.build_query_string()}",
         "form": ScanForm(),  # always empty, or the next scan would be added to the last
-        "wrong": wrong,
+        "wrong": errors,
         "hers": [
             (loan, build_loan_state_cell(loan), build_due_cell(loan.due_on, to_local_date(now)))
-            for loan, _times in loans.collapse_loan_series(hers.order_by("-out_at", "due_on") if counter.reader else [])
+            for loan, _count in loans.collapse_loan_series(
+                reader_loans.order_by("-out_at", "due_on") if counter.reader else []
+            )
         ],
         "look": parse_uuid(request.GET.get("look", "")),
         "piles": [] if counter.reader else loans.count_loans_per_tab(station, to_local_date(now)),
@@ -212,4 +230,4 @@ def show_lending_counter(request: Request) -> HttpResponse:
         if counter.reader
         else Box.objects.filter(target=station, sent_at__isnull=False).select_related("station__facility"),
     }
-    return render(request, "sharing/line.html", context, status=get_form_status_code(request))
+    return render(request, "sharing/counter.html", context, status=get_form_status_code(request))

@@ -33,6 +33,7 @@ from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import Action, Link, Record, TimelineItem, build_due_cell, choose_base_template, serve_record
 
 State = Loan.State
+# The key of the action that comes next in each state; the keys are posted as `do`.
 NEXT_STEPS: dict[str, str] = {State.ASKED: "agree", State.READY: "hand", State.OUT: "look"}
 
 
@@ -41,48 +42,54 @@ def _format_loan_days(rows: list[Loan]) -> dict[str, str]:
 
 
 def _approve_and_flash_result(request: Request, loan: Loan, now: datetime) -> None:
-    done = reservations.approve_reservation(loan=loan, by=request.viewer, now=now)
-    if done.given:
-        messages.success(request, _("已同意：%(days)s。") % _format_loan_days(done.given))
-    if done.taken:
-        messages.warning(request, _("%(days)s已经有人用，没有约上。") % _format_loan_days(done.taken))
-    if done.behind:
-        messages.warning(request, _("%(days)s另一家排在前面，请先答复那一家。") % _format_loan_days(done.behind))
+    result = reservations.approve_reservation(loan=loan, by=request.viewer, now=now)
+    if result.given:
+        messages.success(request, _("已同意：%(days)s。") % _format_loan_days(result.given))
+    if result.taken:
+        messages.warning(request, _("%(days)s已经有人用，没有约上。") % _format_loan_days(result.taken))
+    if result.behind:
+        messages.warning(request, _("%(days)s另一家排在前面，请先答复那一家。") % _format_loan_days(result.behind))
 
 
 def _handle_borrower_button(request: Request, loan: Loan, now: datetime) -> None:
     """Carry out a button pressed on the borrower's own page: renew, collect, cancel or confirm."""
-    how: dict[str, Any] = {"loan": loan, "by": request.viewer, "now": now}
+    action_kwargs: dict[str, Any] = {"loan": loan, "by": request.viewer, "now": now}
     with refusal_as_message(request):
         match request.POST.get("do"):
             case "renew" | "renew_anyway" as do:
-                due = lending.renew_loan(anyway=do == "renew_anyway", **how).due_on
-                said = _("可以借到%(day)s。") % {"day": format_short_date(due)}
+                due_on = lending.renew_loan(override=do == "renew_anyway", **action_kwargs).due_on
+                message = _("可以借到%(day)s。") % {"day": format_short_date(due_on)}
             case "fetch":
-                waiting_list.request_home_collection(**how)
-                said = _("记下了。社区找一位邻居上门来取。")
+                waiting_list.request_home_collection(**action_kwargs)
+                message = _("记下了。社区找一位邻居上门来取。")
             case "give_up" | "give_up_all" as do:
-                waiting_list.cancel_loan_request(whole=do == "give_up_all", **how)
-                said = _("取消了。")
+                waiting_list.cancel_loan_request(whole_series=do == "give_up_all", **action_kwargs)
+                message = _("取消了。")
             case "confirm":
-                said = _("好的。%(day)s以前请再说一声。") % {
-                    "day": format_short_date(reservations.confirm_weekly_reservation(**how))
+                message = _("好的。%(day)s以前请再说一声。") % {
+                    "day": format_short_date(reservations.confirm_weekly_reservation(**action_kwargs))
                 }
             case _:
                 raise Refusal(_("请选要做什么。"))
-        messages.success(request, said)
+        messages.success(request, message)
 
 
 def _rank_competing_requests(loan: Loan, now: datetime) -> list[tuple[Loan, int]]:
     """Return this and competing requests in order of precedence, each with its borrower's turns this year."""
     if loan.state != State.ASKED or loan.item.is_book:
         return []
-    live = loans.list_open_loans(loan.item)
-    asked = [one for one in live if one.series == loan.series and one.state == State.ASKED]
-    others = {other.series: other for one in reversed(asked) for other in loans.list_competing_requests(one, live, now)}
-    had = loans.count_turns(loan.item, to_local_date(now).year) if others else loans.TurnCounts()
-    ranked = sorted([loan, *others.values()], key=lambda one: loans.compute_request_priority(one, had))
-    return [(one, had[one.taker]) for one in ranked] if others else []
+    open_loans = loans.list_open_loans(loan.item)
+    own_dates = [request for request in open_loans if request.series == loan.series and request.state == State.ASKED]
+    competing = {
+        other.series: other
+        for request in reversed(own_dates)
+        for other in loans.list_competing_requests(request, open_loans, now)
+    }
+    turn_counts = loans.count_turns(loan.item, to_local_date(now).year) if competing else loans.TurnCounts()
+    ranked = sorted(
+        [loan, *competing.values()], key=lambda request: loans.compute_request_priority(request, turn_counts)
+    )
+    return [(request, turn_counts[request.taker]) for request in ranked] if competing else []
 
 
 def _list_stranded_reservations(loan: Loan) -> list[tuple[Loan, int]]:
@@ -108,34 +115,40 @@ def _list_loan_history(loan: Loan) -> list[TimelineItem]:
     return items[::-1]
 
 
-def _build_hand_over_form(loan: Loan, *sent: Any) -> HandOverForm:
-    form = HandOverForm(*sent)
-    free = Copy.objects.filter(item=loan.item, station=loan.station, state=Copy.State.KEPT).select_related("item")
-    form.set_queryset("copy", free.filter(pk=loan.copy_id) if loan.copy_id else free.filter(~scanning.is_out))
+def _build_hand_over_form(loan: Loan, *form_args: Any) -> HandOverForm:
+    form = HandOverForm(*form_args)
+    lendable = Copy.objects.filter(item=loan.item, station=loan.station, state=Copy.State.KEPT).select_related("item")
+    form.set_queryset("copy", lendable.filter(pk=loan.copy_id) if loan.copy_id else lendable.filter(~scanning.is_out))
     return form
 
 
 def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekly: bool) -> dict[str, Action]:
     """Build the actions available on a loan before the item is handed over."""
-    how: dict[str, Any] = {"loan": loan, "by": request.viewer, "now": now}
-    waits, dated, behalf = loan.state in WAITING_STATES, not loan.item.is_book, _("代借用人办理")
+    action_kwargs: dict[str, Any] = {"loan": loan, "by": request.viewer, "now": now}
+    is_waiting = loan.state in WAITING_STATES
+    is_reserved_by_date = not loan.item.is_book
+    on_behalf_group = _("代借用人办理")
+
+    def hand_over(form: HandOverForm) -> None:
+        data = form.cleaned_data
+        lending.hand_over_reservation(copy=data["copy"], condition_note=data["look"], **action_kwargs)
 
     def confirm_reservation(_form: object) -> None:
-        day = format_short_date(reservations.confirm_weekly_reservation(**how))
+        day = format_short_date(reservations.confirm_weekly_reservation(**action_kwargs))
         messages.success(request, _("已确认，下次确认不晚于%(day)s。") % {"day": day})
 
     return {
         "agree": Action(
             _("同意借用"),
             lambda _form: _approve_and_flash_result(request, loan, now),
-            offered=loan.state == State.ASKED and dated,
+            offered=loan.state == State.ASKED and is_reserved_by_date,
             note=_("借用人会收到通知。几家要同一天的，今年借得少的优先。"),
             success="",
             icon="check",
         ),
         "hand": Action(
             _("办理借出"),
-            lambda form: lending.hand_over_reservation(**form.cleaned_data, **how),
+            hand_over,
             partial(_build_hand_over_form, loan),
             offered=loan.state == State.READY,
             note=_("交接记录只有借用点的管理员看得到。"),
@@ -143,35 +156,35 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
         ),
         "decline": Action(
             _("不同意借用"),
-            lambda form: reservations.decline_reservation(**form.cleaned_data, **how),
+            lambda form: reservations.decline_reservation(**form.cleaned_data, **action_kwargs),
             DeclineReasonForm,
-            offered=waits and dated,
+            offered=is_waiting and is_reserved_by_date,
             note=_("借用人会收到通知，并看到原因。"),
             icon="circle-x",
         ),
         "confirm": Action(
             _("确认继续使用"),
             confirm_reservation,
-            offered=waits and bool(loan.confirm_by),
+            offered=is_waiting and bool(loan.confirm_by),
             success="",
             icon="check",
-            group=behalf,
+            group=on_behalf_group,
             note=_("请先问过借用人。确认以后，之后的日子继续保留。"),
         ),
         "give_up": Action(
             _("取消本次预约"),
-            lambda _form: waiting_list.cancel_loan_request(whole=False, **how),
-            offered=waits,
+            lambda _form: waiting_list.cancel_loan_request(whole_series=False, **action_kwargs),
+            offered=is_waiting,
             icon="x",
-            group=behalf,
+            group=on_behalf_group,
             note=_("取消以后让给下一位，不能恢复。"),
         ),
         "give_up_all": Action(
             _("取消全部预约"),
-            lambda _form: waiting_list.cancel_loan_request(whole=True, **how),
-            offered=waits and weekly,
+            lambda _form: waiting_list.cancel_loan_request(whole_series=True, **action_kwargs),
+            offered=is_waiting and weekly,
             icon="x",
-            group=behalf,
+            group=on_behalf_group,
             note=_("以后每一次都取消，不能恢复。"),
         ),
     }
@@ -179,17 +192,23 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
 
 def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str, Action]:
     """Build the actions available on a loan once the item is out."""
-    how: dict[str, Any] = {"loan": loan, "by": request.viewer, "now": now}
-    out = loan.state == State.OUT
+    action_kwargs: dict[str, Any] = {"loan": loan, "by": request.viewer, "now": now}
+    is_out = loan.state == State.OUT
 
-    def renew_and_flash_due_date(*, anyway: bool) -> None:
-        day = format_short_date(lending.renew_loan(anyway=anyway, **how).due_on)
+    def renew_and_flash_due_date(*, override: bool) -> None:
+        day = format_short_date(lending.renew_loan(override=override, **action_kwargs).due_on)
         messages.success(request, _("%(thing)s现在可以借到%(day)s。") % {"thing": loan.item, "day": day})
+
+    def record_condition(form: ReturnConditionForm) -> None:
+        data = form.cleaned_data
+        lending.record_return_condition(
+            condition_note=data["look"], photo=data["photo"], broken=data["broken"], **action_kwargs
+        )
 
     return {
         "look": Action(
-            _("办理归还") if out else _("登记验收情况"),
-            lambda form: lending.record_return_condition(**form.cleaned_data, **how),
+            _("办理归还") if is_out else _("登记验收情况"),
+            record_condition,
             ReturnConditionForm,
             offered=bool(loan.copy_id) and loan.state in {State.OUT, State.BACK},
             note=_("验收记录和照片只有借用点的管理员看得到。"),
@@ -197,27 +216,27 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
         ),
         "renew": Action(
             _("续借"),
-            lambda form: renew_and_flash_due_date(**form.cleaned_data),
+            lambda form: renew_and_flash_due_date(override=form.cleaned_data["anyway"]),
             RenewalForm,
-            offered=out and loan.item.kind != ItemKind.ROOM,
+            offered=is_out and loan.item.kind != ItemKind.ROOM,
             success="",
             icon="history",
             note=_("按借用规则顺延到期日。超出规则的续借会记在这条记录上。"),
         ),
         "renew_anyway": Action(
-            _("续借"), lambda _form: renew_and_flash_due_date(anyway=True), offered=False, success=""
+            _("续借"), lambda _form: renew_and_flash_due_date(override=True), offered=False, success=""
         ),  # older pages post it
         "fetch": Action(
             _("安排上门取书"),
-            lambda _form: waiting_list.request_home_collection(**how),
-            offered=out and loan.item.is_book,
+            lambda _form: waiting_list.request_home_collection(**action_kwargs),
+            offered=is_out and loan.item.is_book,
             icon="house",
             note=_("生成一条互助需求，由社区安排志愿者上门。"),
         ),
         "lose": Action(
             _("登记遗失"),
-            lambda _form: lending.mark_loan_lost(**how),
-            offered=out,
+            lambda _form: lending.mark_loan_lost(**action_kwargs),
+            offered=is_out,
             icon="circle-help",
             note=_("只作统计，不要求赔偿。以后扫到会自动恢复。"),
         ),
@@ -227,11 +246,12 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
 @declare_page_access(signed_in=True, post=True)
 def show_loan(request: Request, uuid: UUID) -> HttpResponse:
     """Show one loan with the keeper's next actions; the borrower's own buttons also post here."""
-    viewer, now, hers = request.viewer, timezone.now(), "own" in request.POST
+    viewer, now = request.viewer, timezone.now()
+    from_borrower = "own" in request.POST
     loan = gate.get_visible_or_404(
-        Loan.objects.select_related(*loans.JOINS), viewer, "own" if hers else "desk", uuid=uuid
+        Loan.objects.select_related(*loans.JOINS), viewer, "own" if from_borrower else "desk", uuid=uuid
     )
-    if hers:
+    if from_borrower:
         _handle_borrower_button(request, loan, now)
         return redirect("sharing:mine")
     series = (
@@ -243,9 +263,8 @@ def show_loan(request: Request, uuid: UUID) -> HttpResponse:
         request, loan, now
     )
     actions |= {name: add_dependency_check(request, actions[name], loan.item) for name in ("renew", "lose", "look")}
-    if (name := request.POST.get("do", "")) in {"hand", "decline", "look"} and not actions[
-        name
-    ].offered:  # pressed twice
+    posted_key = request.POST.get("do", "")
+    if posted_key in {"hand", "decline", "look"} and not actions[posted_key].offered:  # submitted twice
         return redirect(request.path)
     record = Record(
         title=loan.item.title,

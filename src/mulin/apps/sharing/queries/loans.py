@@ -49,11 +49,11 @@ def build_loan_tabs(today: date) -> dict[str, tuple[str, Q]]:
 
 def count_loans_per_tab(station: Station, today: date) -> list[tuple[str, str, int]]:
     """Return the name, title and size of each tab of a station's loans; a request's dates count once."""
-    named = build_loan_tabs(today)
+    tabs = build_loan_tabs(today)
     sizes = Loan.objects.filter(station=station, state__in=OPEN_STATES).aggregate(
-        **{name: Count("series", filter=rows, distinct=True) for name, (_title, rows) in named.items()}
+        **{name: Count("series", filter=condition, distinct=True) for name, (_title, condition) in tabs.items()}
     )
-    return [(name, title, sizes[name]) for name, (title, _rows) in named.items()]
+    return [(name, title, sizes[name]) for name, (title, _condition) in tabs.items()]
 
 
 def list_open_loans(item: Item) -> list[Loan]:
@@ -73,11 +73,11 @@ def collapse_loan_series(loans: Iterable[Loan]) -> list[tuple[Loan, int]]:
 def compute_queue_positions(books: Collection[int]) -> dict[int, int]:
     """Return the position, from 1, of each loan queueing for these books at its station."""
     rows = Loan.objects.filter(item__in=books, state=State.ASKED).order_by("asked_at", "pk")
-    lengths, places = Counter[tuple[int, int]](), {}
-    for key, item, station in rows.values_list("pk", "item", "station"):
+    lengths, positions = Counter[tuple[int, int]](), {}
+    for loan_id, item, station in rows.values_list("pk", "item", "station"):
         lengths[item, station] += 1
-        places[key] = lengths[item, station]
-    return places
+        positions[loan_id] = lengths[item, station]
+    return positions
 
 
 def find_request_at_home_station(copy: Copy) -> Loan | None:
@@ -98,19 +98,19 @@ def count_turns(item: Item, year: int) -> TurnCounts:
     rows = Loan.objects.filter(item=item, state__in=(State.READY, *LENT_STATES), starts_at__year=year).only(
         "person", "group"
     )
-    forgotten = Turn.objects.filter(item=item, year=year).values_list("person", flat=True)
-    return Counter([*(loan.taker for loan in rows), *(("person", person) for person in forgotten)])
+    anonymised = Turn.objects.filter(item=item, year=year).values_list("person", flat=True)
+    return Counter([*(loan.taker for loan in rows), *(("person", person) for person in anonymised)])
 
 
 def list_competing_requests(loan: Loan, others: Iterable[Loan], now: datetime) -> list[Loan]:
     """Return the pending requests of other people or groups that overlap a loan's period."""
-    asked = (one for one in others if one.state == State.ASKED and one.taker != loan.taker)
-    return [one for one in asked if overlaps_period(one, *get_blocked_span(loan), now)]
+    pending = (other for other in others if other.state == State.ASKED and other.taker != loan.taker)
+    return [other for other in pending if overlaps_period(other, *get_blocked_span(loan), now)]
 
 
-def compute_request_priority(loan: Loan, had: TurnCounts) -> tuple[int, datetime, int]:
+def compute_request_priority(loan: Loan, turn_counts: TurnCounts) -> tuple[int, datetime, int]:
     """Return a sort key that puts first whoever had the item less often, then whoever asked first."""
-    return had[loan.taker], loan.asked_at, loan.pk
+    return turn_counts[loan.taker], loan.asked_at, loan.pk
 
 
 def list_room_loan_bookings(rooms: Collection[int], first: datetime, last: datetime) -> list[Booking]:

@@ -32,9 +32,9 @@ def read_barcodes_from_photo(photo: bytes) -> list[str]:
     """Return the codes in a photo, cards first; a printed ISBN counts only if no label is visible."""
     found = sorted(dict.fromkeys(qr_reading.read_qr_codes(photo, FORMATS)), key=lambda code: "://" not in code)
     require(found, _("照片上没有找到条码。请凑近一点、拿稳再拍，或者把条码下面的数字打进来。"))
-    printed = [code for code in found if len(code) >= 13 and codes.parse_isbn(code)]
-    labelled = any(code not in printed and "://" not in code for code in found)
-    return [code for code in found if not (labelled and code in printed)]
+    isbns = [code for code in found if len(code) >= 13 and codes.parse_isbn(code)]
+    has_label = any(code not in isbns and "://" not in code for code in found)
+    return [code for code in found if not (has_label and code in isbns)]
 
 
 def split_scans(line: str) -> list[str]:
@@ -58,13 +58,17 @@ def find_copies_by_code(text: str, station: Station) -> list[Copy]:
     rows = Copy.objects.select_related("item").order_by("pk")
     found = list(rows.filter(barcode=code))
     if not found and (isbn := codes.parse_isbn(code)):
-        here = Q(station=station, item__in=Item.objects.filter(isbn=isbn))
-        found = list(rows.filter(here).exclude(state=Copy.State.WITHDRAWN))
+        at_station = Q(station=station, item__in=Item.objects.filter(isbn=isbn))
+        found = list(rows.filter(at_station).exclude(state=Copy.State.WITHDRAWN))
     if len(found) < 2:
         return found
-    alike = list(rows.filter(pk__in=[one.pk for one in found]).select_related("station__facility").annotate(out=is_out))
-    near = [one for one in alike if one.station_id == station.pk or one.out or one.state != Copy.State.KEPT]
-    return [*(near or alike)]
+    duplicates = list(
+        rows.filter(pk__in=[copy.pk for copy in found]).select_related("station__facility").annotate(out=is_out)
+    )
+    plausible = [
+        copy for copy in duplicates if copy.station_id == station.pk or copy.out or copy.state != Copy.State.KEPT
+    ]
+    return [*(plausible or duplicates)]
 
 
 def find_box_by_barcode(text: str) -> Box | None:
@@ -75,7 +79,7 @@ def find_box_by_barcode(text: str) -> Box | None:
 
 def find_card_holder(text: str) -> Person | None:
     """Return the holder of a scanned neighbour card or savings card number, or None."""
-    with suppress(ValueError):  # no address after all
+    with suppress(ValueError):  # the text is not a valid URL
         if card := find_scanned_or_typed_card(text):
             return card.person
     holder = search.find_card_holder(text)
@@ -85,27 +89,28 @@ def find_card_holder(text: str) -> Person | None:
 def identify_reader(text: str, viewer: Viewer) -> Person:
     """Return the person identified by a card, or by name and address; refuse if it is unclear.
 
-    A worker needs no address if only one resident of that name is visible to her.
+    A worker needs no address if only one resident of that name is visible to them.
     """
     if holder := find_card_holder(text):
         return holder
-    said = {"text": text[:60]}
+    params = {"text": text[:60]}
     require("://" not in text, _("这张卡不认识。请扫邻里卡，或者写姓名和门牌。"))
     if codes.parse_isbn(text):
-        raise Refusal(_("书号 %(text)s 的书，这里还没有登记。") % said)
+        raise Refusal(_("书号 %(text)s 的书，这里还没有登记。") % params)
     if codes.is_barcode(codes.normalize_code(text)):
-        raise Refusal(_("没有“%(text)s”这个条码或者卡号。请再扫一次。") % said)
-    # A keeper finds a reader of any community by her whole name and door, and is shown nothing that she did not type.
+        raise Refusal(_("没有“%(text)s”这个条码或者卡号。请再扫一次。") % params)
+    # Readers come from any community, so search the whole sub-district. This reveals nothing: without a full
+    # name and address, only residents whom the viewer may see are kept.
     root = find_subdistrict()
     name, found = people.find_people_by_typed_name(
         text, Viewer(grants=(Grant("people.read", root.path),) if root else ())
     )
-    with_door = build_name_key(name) != build_name_key(text)
-    if not with_door or len(found) > 1:
-        known = gate.filter_visible(Person.objects.filter(pk__in=[one.pk for one in found]), viewer, "search")
-        found = list(known.filter(viewer.build_scope_filter("people.read"))) or (found if with_door else [])
-    if len(found) > 1 and with_door:
-        raise Refusal(_("“%(text)s”不止一位。请把小区或者村的名字也写上。") % said)
+    has_address = build_name_key(name) != build_name_key(text)
+    if not has_address or len(found) > 1:
+        visible = gate.filter_visible(Person.objects.filter(pk__in=[person.pk for person in found]), viewer, "search")
+        found = list(visible.filter(viewer.build_scope_filter("people.read"))) or (found if has_address else [])
+    if len(found) > 1 and has_address:
+        raise Refusal(_("“%(text)s”不止一位。请把小区或者村的名字也写上。") % params)
     if len(found) != 1:
-        raise Refusal(_("认不出“%(text)s”是谁。请写全名和门牌，像 王桂芳 3-201；还没登记的，请社工先登记。") % said)
+        raise Refusal(_("认不出“%(text)s”是谁。请写全名和门牌，像 王桂芳 3-201；还没登记的，请社工先登记。") % params)
     return found[0]

@@ -43,10 +43,10 @@ def list_managed_stations(viewer: Viewer, today: date) -> QuerySet[Station]:
 
 def get_managed_station_or_404(viewer: Viewer, uuid: UUID, now: datetime) -> Station:
     """Return the station with this UUID, or raise 404 unless the viewer keeps it."""
-    found = list_managed_stations(viewer, to_local_date(now)).filter(uuid=uuid).first()
-    if found is None:
+    station = list_managed_stations(viewer, to_local_date(now)).filter(uuid=uuid).first()
+    if station is None:
         raise Http404
-    return found
+    return station
 
 
 def is_station_keeper(viewer: Viewer, station: Station, now: datetime) -> bool:

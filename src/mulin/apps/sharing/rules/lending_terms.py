@@ -17,7 +17,7 @@ COLLECTION_ALLOWANCE, CONFIRMATION_ALLOWANCE = (
     TimeAllowance(days=10),
     TimeAllowance(days=CONFIRMATION_NOTICE.days, working_days=10),
 )
-# at once, days, renewals, least age: what holds until somebody sets a rule
+# (most, days, renewals, least_age) until somebody sets a rule
 DEFAULT_TERMS = {
     ItemKind.BOOK: (5, 30, 2, 0),
     ItemKind.TOOL: (3, 7, 1, 14),
@@ -28,32 +28,42 @@ DEFAULT_TERMS = {
 
 @dataclass(frozen=True)
 class LendingTerms:
-    """The limits of the lending rule in force; `why` says which rule that is and its source."""
+    """The limits of the lending rule in force; `source_label` says which rule that is and its source.
 
-    most: int
+    The limits are named like the fields of `Rule`, because `sharing/terms.html` renders both.
+    """
+
+    most: int  # items of one kind at a time; 0 means for use on the premises only
     days: int
     renewals: int
     least_age: int
-    why: str
+    source_label: str
 
     def describe_age_objection(self, birth_year: int | None, today: date, birth_date: date | None = None) -> str:
         """Return why a borrower is too young, or an empty string; an unknown birthday counts as past."""
         before_birthday = birth_date is not None and (today.month, today.day) < (birth_date.month, birth_date.day)
         if birth_year is None or today.year - birth_year - before_birthday >= self.least_age:
             return ""
-        return _("要满 %(age)s 岁才能借（%(why)s）。请家里的大人来借。") % {"age": self.least_age, "why": self.why}
+        return _("要满 %(age)s 岁才能借（%(why)s）。请家里的大人来借。") % {
+            "age": self.least_age,
+            "why": self.source_label,
+        }
 
-    def describe_quantity_objection(self, has: int) -> str:
-        """Return why a borrower with `has` items cannot have another, or an empty string."""
+    def describe_quantity_objection(self, borrowed_count: int) -> str:
+        """Return why a borrower with `borrowed_count` items cannot have another, or an empty string."""
         if not self.most:
-            return _("这个只能在这里用，不外借（%(why)s）。") % {"why": self.why}
-        facts = {"has": has, "most": self.most, "why": self.why}
-        return _("同一类已经有 %(has)s 件，一次最多 %(most)s 件（%(why)s）。") % facts if has >= self.most else ""
+            return _("这个只能在这里用，不外借（%(why)s）。") % {"why": self.source_label}
+        params = {"has": borrowed_count, "most": self.most, "why": self.source_label}
+        return (
+            _("同一类已经有 %(has)s 件，一次最多 %(most)s 件（%(why)s）。") % params
+            if borrowed_count >= self.most
+            else ""
+        )
 
     def describe_length_objection(self, days: int) -> str:
         """Return why a loan of this many days is too long, or an empty string."""
-        facts = {"days": self.days, "why": self.why}
-        return _("一次最多借 %(days)s 天（%(why)s）。") % facts if days > self.days else ""
+        params = {"days": self.days, "why": self.source_label}
+        return _("一次最多借 %(days)s 天（%(why)s）。") % params if days > self.days else ""
 
     def compute_last_day(self, today: date) -> date:
         """Return the last day of a loan that starts today, counting today as its first."""
@@ -62,12 +72,16 @@ class LendingTerms:
 
 def select_lending_terms(rules: Iterable[Rule], kind: str) -> LendingTerms:
     """Return the terms of the most specific rule in force, the latest among equals, or else the defaults."""
-    rule = max(rules, key=lambda one: (bool(one.item_id), bool(one.station_id), one.starts_on, one.pk), default=None)
+    rule = max(
+        rules,
+        key=lambda candidate: (bool(candidate.item_id), bool(candidate.station_id), candidate.starts_on, candidate.pk),
+        default=None,
+    )
     if rule is None:
-        return LendingTerms(*DEFAULT_TERMS[ItemKind(kind)], why=_("还没有另定，照通常的规矩"))
-    whose = _("这一样东西的规矩") if rule.item_id else _("这个借用点的规矩") if rule.station_id else _("全街道的规矩")
-    why = _("%(whose)s：%(source)s") % {"whose": whose, "source": rule.source}
-    return LendingTerms(rule.most, rule.days, rule.renewals, rule.least_age, why)
+        return LendingTerms(*DEFAULT_TERMS[ItemKind(kind)], source_label=_("还没有另定，照通常的规矩"))
+    scope = _("这一样东西的规矩") if rule.item_id else _("这个借用点的规矩") if rule.station_id else _("全街道的规矩")
+    source_label = _("%(whose)s：%(source)s") % {"whose": scope, "source": rule.source}
+    return LendingTerms(rule.most, rule.days, rule.renewals, rule.least_age, source_label)
 
 
 def get_requested_span(loan: Loan) -> tuple[datetime, datetime]:
@@ -93,9 +107,9 @@ def overlaps_period(loan: Loan, starts: datetime, ends: datetime, now: datetime)
 
 def count_spare_copies(stock: int, loans: Iterable[Loan], starts: datetime, ends: datetime, now: datetime) -> int:
     """Return how many copies of a thing are free at the busiest moment of a period."""
-    there = [loan for loan in loans if loan.state in HOLDING_STATES and overlaps_period(loan, starts, ends, now)]
-    moments = {max(starts, get_blocked_span(loan)[0]) for loan in there}
+    blocking = [loan for loan in loans if loan.state in HOLDING_STATES and overlaps_period(loan, starts, ends, now)]
+    moments = {max(starts, get_blocked_span(loan)[0]) for loan in blocking}
     instant = timedelta(microseconds=1)
     return stock - max(
-        (sum(overlaps_period(loan, at, at + instant, now) for loan in there) for at in moments), default=0
+        (sum(overlaps_period(loan, at, at + instant, now) for loan in blocking) for at in moments), default=0
     )
