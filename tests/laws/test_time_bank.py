@@ -67,7 +67,7 @@ def record(day: date, world: World) -> None:
 
 def plan_risky(insurance: str, world: World) -> None:
     said = HelpPlan("repairs", world.li, world.wang, later(hours=1), later(hours=2), risky=True, insurance=insurance)
-    helping.plan_help(said=said, place_path=world.gh.path, by=world.worker, now=NOON)
+    helping.plan_help(plan=said, place_path=world.gh.path, by=world.worker, now=NOON)
 
 
 def redeem(pack: str, age: int, world: World) -> None:
@@ -138,7 +138,7 @@ def test_the_rules_page_shows_each_figure_and_source() -> None:
 def test_a_worker_records_late_help_with_a_reason() -> None:
     world, now = build(), later(days=40)
     row = planned(world)
-    late = {"row": row, "began": row.planned_from, "ended": row.planned_until, "late_why": "条子刚找到", "now": now}
+    late = {"row": row, "began": row.planned_from, "ended": row.planned_until, "late_reason": "条子刚找到", "now": now}
     with pytest.raises(Refusal, match="由社工"):
         helping.record_help_given(by=seen_by(world.li), **late)
     helping.record_help_given(by=world.worker, signed=True, **late)

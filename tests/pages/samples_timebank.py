@@ -38,7 +38,7 @@ def helps() -> None:
     def help_given(helper: Person, served: Person, days: int, steps: int) -> None:
         begun = now - timedelta(days=days)
         said = HelpPlan("visit", helper, served, begun, begun + HOUR)
-        row = helping.plan_help(said=said, place_path="BG/GH/3/", by=one, now=begun - HOUR)
+        row = helping.plan_help(plan=said, place_path="BG/GH/3/", by=one, now=begun - HOUR)
         if steps > 0:
             row = helping.record_help_given(row=row, began=begun, ended=begun + HOUR, by=one, now=begun + HOUR)
         if steps > 1:
@@ -50,11 +50,11 @@ def helps() -> None:
         help_given(wang, li, days, steps)
     help_given(li, wang, 1, 3)
     certificates.issue_hours_certificate(person=wang, year=now.year - (now.timetuple().tm_yday < 6), by=one, now=now)
-    helping.request_or_offer_help(person=wang, service="clinic", words="星期三上午", offers=False, by=one, now=now)
+    helping.request_or_offer_help(person=wang, service="clinic", words="星期三上午", is_offer=False, by=one, now=now)
     for kind, to, relation in (("grant", None, ""), ("gift", li, "child")):
         ask = {"person": wang, "kind": kind, "to": to, "relation": relation, "words": "腿脚不便"}
         applications.create_card_application(**ask, minutes=30, by=two, now=now)
-    helping.request_or_offer_help(person=li, service="repairs", words="", offers=True, by=one, now=now)
+    helping.request_or_offer_help(person=li, service="repairs", words="", is_offer=True, by=one, now=now)
 
 
 def at(state: str) -> Callable[[], Mapping[str, Any]]:

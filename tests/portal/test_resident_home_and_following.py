@@ -154,7 +154,7 @@ def test_the_desk_sees_who_comes_and_what_was_sent_and_a_new_day_asks_again(worl
 
 def test_help_wanted_names_nobody_and_the_offer_goes_where_it_is_wanted(world: World) -> None:
     helping.request_or_offer_help(
-        person=world.wang, service="clinic", words="看白内障", offers=False, by=world.worker, now=NOON
+        person=world.wang, service="clinic", words="看白内障", is_offer=False, by=world.worker, now=NOON
     )
     far, address = by_card(person(world, "邻村的", community="YX")), reverse("timebank:skills")
     listed = read(far, "timebank:skills")

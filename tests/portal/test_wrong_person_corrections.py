@@ -48,8 +48,8 @@ def test_hours_leave_the_wrong_card_and_wait_for_approval_anew(world: World, oth
     row = claims.approve_help(row=confirmed(world), by=world.colleague, now=later(hours=30))
     card = Holder.objects.get(person=world.li).account
     with pytest.raises(Refusal, match="另一位同事"):
-        claims.correct_help_people(row=row, helper=other, served=world.wang, by=world.colleague, now=later(hours=31))
-    row = claims.correct_help_people(row=row, helper=other, served=world.wang, by=world.worker, now=later(hours=31))
+        claims.correct_help_people(row=row, helper=other, recipient=world.wang, by=world.colleague, now=later(hours=31))
+    row = claims.correct_help_people(row=row, helper=other, recipient=world.wang, by=world.worker, now=later(hours=31))
     assert (row.state, row.minutes, build_card_statement(card).balance) == ("given", 0, 0)
     assert noted() == [{"what": "help", "was": str(world.li.uuid), "now": str(other.uuid)}]
     assert clean()

@@ -48,7 +48,7 @@ def test_a_mistake_is_taken_back_at_once(world: World, pair: Pair, side: str) ->
     visit = visits.plan_visit(pair=pair, starts_at=start, minutes=30, service="company", by=world.worker, now=NOON)
     help_, asked = (
         planned(world),
-        helping.request_or_offer_help(person=who, service="visit", words="", offers=False, by=world.worker, now=NOON),
+        helping.request_or_offer_help(person=who, service="visit", words="", is_offer=False, by=world.worker, now=NOON),
     )
     record_departure(person=who, by=world.worker, now=later(hours=1))
     record_departure(person=world.wang, by=world.worker, now=later(hours=1))

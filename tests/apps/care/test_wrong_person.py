@@ -45,7 +45,7 @@ def test_a_visit_moves_with_its_hours_and_both_references_are_kept(world: World,
         if what == "visit":
             reassign_visit(visit=visit, helper=world.li, person=right, by=world.worker, now=NOW)
         else:
-            corrections.correct_help_people(row=hours, helper=world.li, served=right, by=world.worker, now=NOW)
+            corrections.correct_help_people(row=hours, helper=world.li, recipient=right, by=world.worker, now=NOW)
 
     with pytest.raises(Refusal, match="先问过本人"):
         move()

@@ -59,10 +59,10 @@ def plan_for_tomorrow(s: Scene, helper: Person | None = None, served: Person | N
 
 def confirmed_help(s: Scene, **people: Person) -> Help:
     said = plan_for_tomorrow(s, **people)
-    row = helping.plan_help(said=said, place_path=s.world.gh.path, by=s.worker, now=s.now)
+    row = helping.plan_help(plan=said, place_path=s.world.gh.path, by=s.worker, now=s.now)
     s.now = said.ends
     helping.record_help_given(row=row, began=said.starts, ended=said.ends, by=resident(said.helper), now=s.now)
-    return helping.confirm_help(row=row, by=resident(said.served), now=s.now)
+    return helping.confirm_help(row=row, by=resident(said.recipient), now=s.now)
 
 
 def earn(s: Scene, **people: Person) -> Help:
@@ -90,10 +90,10 @@ def test_asking_and_helping(s: Scene) -> None:
     do, wang, li, path = partial(s.do, by=s.worker), s.world.wang, s.world.li, s.world.gh.path
     do(
         helping.cancel_help,
-        row=do(helping.request_or_offer_help, person=wang, service="visit", words="说说话", offers=False),
+        row=do(helping.request_or_offer_help, person=wang, service="visit", words="说说话", is_offer=False),
     )
     said = plan_for_tomorrow(s)
-    row = do(helping.plan_help, said=said, place_path=path)
+    row = do(helping.plan_help, plan=said, place_path=path)
     s.now = said.ends
     do(helping.record_help_given, row=row, began=said.starts, ended=said.ends)  # so the arranger is its recorder too
     do(helping.confirm_help, row=row, by=s.colleague)
@@ -138,17 +138,17 @@ def test_deciding_on_claims(s: Scene) -> None:
         by=s.secretary,
     )
     s.party("right helper", right := s.person("赵义工"))
-    do(corrections.correct_help_people, row=first, helper=right, served=s.world.wang)
+    do(corrections.correct_help_people, row=first, helper=right, recipient=s.world.wang)
     objected = objections.object_to_help(row=confirmed_help(s), objection="no", by=s.worker, now=s.now)
     objected.recorder = s.party("recorder", s.clerk).ref.removeprefix("login:")
     objected.save()
     shorter = {"began": objected.began, "ended": objected.ended - timedelta(minutes=30)}
     do(corrections.correct_help_times, row=objected, **shorter, allowed=f"{NEITHER_SIDE} or recorder")
-    do(claims.reject_help, row=confirmed_help(s), why="没有去")
+    do(claims.reject_help, row=confirmed_help(s), reason="没有去")
 
     row = earn(s, helper=s.world.wang, served=s.world.li)  # held, because they serve each other
     assert row.state == Help.State.HELD
-    do(claims.review_held_help, row=row, right=True, by=s.secretary)
+    do(claims.review_held_help, row=row, accept=True, by=s.secretary)
 
 
 @who_may(
@@ -183,7 +183,7 @@ def test_a_card(s: Scene) -> None:
     corrections.correct_help_times(
         row=first, began=first.began, ended=first.ended - timedelta(hours=1), by=s.secretary, now=s.now
     )
-    claims.reject_help(row=first, why="没有去", by=s.colleague, now=s.now)
+    claims.reject_help(row=first, reason="没有去", by=s.colleague, now=s.now)
     earn(s)
     do(transfers.repay_debt, holder=card)
     helping.cancel_help(row=do(redemptions.redeem_hours, holder=card, minutes=30), by=s.worker, now=s.now)

@@ -78,7 +78,7 @@ def test_hours_go_to_a_relative_the_rules_name_when_a_second_person_agrees(world
 
 def test_whoever_was_helped_may_pay_with_hours_of_her_own(world: World, card: Holder) -> None:  # noqa: F811
     said = HelpPlan("errands", world.wang, world.li, later(days=5), later(days=5, hours=1), from_card=True)
-    row = helping.plan_help(said=said, place_path=world.gh.path, by=world.worker, now=NOW)
+    row = helping.plan_help(plan=said, place_path=world.gh.path, by=world.worker, now=NOW)
     over = row.planned_until
     helping.record_help_given(row=row, began=row.planned_from, ended=over, by=world.worker, now=over, signed=True)
     row = claims.approve_help(row=row, by=world.colleague, now=over)
@@ -94,12 +94,12 @@ def test_whoever_was_helped_may_pay_with_hours_of_her_own(world: World, card: Ho
 
 def test_who_has_too_few_hours_is_helped_all_the_same(world: World, card: Holder) -> None:  # noqa: F811
     said = HelpPlan("errands", world.wang, world.li, later(days=5), later(days=5, hours=3), from_card=True)
-    row = helping.plan_help(said=said, place_path=world.gh.path, by=world.worker, now=NOW)
+    row = helping.plan_help(plan=said, place_path=world.gh.path, by=world.worker, now=NOW)
     over = row.planned_until
     helping.record_help_given(row=row, began=row.planned_from, ended=over, by=world.worker, now=over, signed=True)
     with pytest.raises(Refusal, match="最多还能用 2 小时"):
         claims.approve_help(row=row, by=world.colleague, now=over)
-    assert claims.approve_help(row=row, by=world.colleague, now=over, new=True).from_card is False
+    assert claims.approve_help(row=row, by=world.colleague, now=over, issue_new_hours=True).from_card is False
     assert balance(card.account) == 120
 
 

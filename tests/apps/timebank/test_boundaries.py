@@ -24,7 +24,7 @@ def plan(world: World, starts: str, minutes: int, helper: Person | None = None, 
     helper, begins = helper or world.li, moment(starts)
     other = world.li if helper == world.wang else world.wang
     said = HelpPlan("visit", helper, other, begins, begins + timedelta(minutes=minutes), from_card="row" in more)
-    return helping.plan_help(said=said, place_path=world.gh.path, by=world.worker, now=NOON, **more)
+    return helping.plan_help(plan=said, place_path=world.gh.path, by=world.worker, now=NOON, **more)
 
 
 def credit(world: World, row: Help, *, early: int = 0, late: int = 0) -> Help:
@@ -82,11 +82,11 @@ def test_a_quarter_of_an_hour_before_and_after_the_plan_counts(world: World) -> 
 def test_ten_requests_are_open_at_once_and_each_is_due_in_a_week(world: World) -> None:
     asked = {"person": world.wang, "service": "visit", "words": "", "by": world.worker}
     refused = [
-        bool(refusal_of(helping.request_or_offer_help, offers=False, now=moment("2026-03-03 07:00"), **asked))
+        bool(refusal_of(helping.request_or_offer_help, is_offer=False, now=moment("2026-03-03 07:00"), **asked))
         for _ in range(11)
     ]
     assert refused == [False] * 10 + [True]
-    assert refusal_of(helping.request_or_offer_help, offers=True, now=NOON, **asked) == ""
+    assert refusal_of(helping.request_or_offer_help, is_offer=True, now=NOON, **asked) == ""
     assert due_days(world, "hours.asked", "2026-03-03 08:00") == ["2026-03-10"] * 10
 
 

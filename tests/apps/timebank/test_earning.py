@@ -44,7 +44,7 @@ def third(world: World) -> Viewer:
 
 def planned(world: World, hours: int = 2, start: int = 24) -> Help:
     said = HelpPlan("visit", world.li, world.wang, later(hours=start), later(hours=start + hours))
-    return helping.plan_help(said=said, place_path=world.gh.path, by=world.worker, now=NOON)
+    return helping.plan_help(plan=said, place_path=world.gh.path, by=world.worker, now=NOON)
 
 
 def confirmed(world: World, hours: int = 2, start: int = 24, early: int = 0) -> Help:
@@ -115,9 +115,9 @@ def test_nobody_who_had_a_part_approves(world: World) -> None:
 def test_what_was_not_planned_is_not_help(world: World) -> None:
     said = HelpPlan("visit", world.li, world.wang, later(hours=-2), later(hours=-1))
     with pytest.raises(Refusal, match="事先约好"):
-        helping.plan_help(said=said, place_path=world.gh.path, by=world.worker, now=NOON)
+        helping.plan_help(plan=said, place_path=world.gh.path, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="同一个人"):
-        helping.plan_help(said=replace(said, served=world.li), place_path=world.gh.path, by=world.worker, now=NOON)
+        helping.plan_help(plan=replace(said, recipient=world.li), place_path=world.gh.path, by=world.worker, now=NOON)
 
 
 def test_nobody_is_arranged_for_two_doors_at_once(world: World) -> None:
@@ -129,11 +129,11 @@ def test_nobody_is_arranged_for_two_doors_at_once(world: World) -> None:
     assert row.planned_until
     half = timedelta(minutes=30)
     said = HelpPlan("visit", world.li, world.wang, row.planned_from - half, row.planned_until - half)
-    again = helping.plan_help(said=said, place_path=world.gh.path, row=row, by=world.worker, now=NOON)
+    again = helping.plan_help(plan=said, place_path=world.gh.path, row=row, by=world.worker, now=NOON)
     assert again.planned_from == said.starts, "another time for the same help is no second one"
     with pytest.raises(Refusal, match="不能约两次"):
         helping.plan_help(
-            said=replace(said, ends=said.ends + 2 * half), place_path=world.gh.path, row=row, by=world.worker, now=NOON
+            plan=replace(said, ends=said.ends + 2 * half), place_path=world.gh.path, row=row, by=world.worker, now=NOON
         )
 
 
@@ -171,7 +171,7 @@ def test_a_day_without_rules_is_said_when_it_is_arranged(world: World, monkeypat
 
 def test_what_she_asked_for_is_what_is_arranged(world: World) -> None:
     asked = helping.request_or_offer_help(
-        person=world.wang, service="visit", words="", offers=False, by=world.worker, now=NOON
+        person=world.wang, service="visit", words="", is_offer=False, by=world.worker, now=NOON
     )
     assert planned(world) == asked
     assert planned(world, start=30) != asked
@@ -248,8 +248,8 @@ def test_those_who_serve_each_other_are_looked_at_again(world: World) -> None:
     assert (row.state, row.why, build_card_statement(account).balance) == (State.HELD, "circle", 0)
     for involved in (world.colleague, world.worker):
         with pytest.raises(Refusal, match="另一位同事"):
-            claims.review_held_help(row=row, right=True, by=involved, now=later(days=5))
-    row = claims.review_held_help(row=row, right=True, by=third(world), now=later(days=5))
+            claims.review_held_help(row=row, accept=True, by=involved, now=later(days=5))
+    row = claims.review_held_help(row=row, accept=True, by=third(world), now=later(days=5))
     assert (row.state, build_card_statement(account).balance) == (State.CREDITED, 60)
     assert not findings()
 

@@ -39,7 +39,7 @@ def booked(world: World, card: Holder) -> Help:
     )
     applications.approve_card_application(row=asked, by=world.worker, now=NOW)
     said = HelpPlan("hair", person(world, "钱师傅"), card.person, later(days=4), OVER, from_card=True)
-    return helping.plan_help(said=said, place_path=world.gh.path, by=world.worker, now=NOW)
+    return helping.plan_help(plan=said, place_path=world.gh.path, by=world.worker, now=NOW)
 
 
 def give(world: World, row: Help) -> Help:
@@ -114,7 +114,7 @@ def test_a_helper_wrongly_entered_as_dead_hears_that_her_appointment_is_off(worl
     record_departure(person=booked.helper, by=world.worker, now=NOW)
     other = HelpPlan("hair", world.wang, world.li, later(days=4), OVER, from_card=True)
     helping.plan_help(
-        said=other, row=Help.objects.get(pk=booked.pk), place_path=world.gh.path, by=world.worker, now=NOW
+        plan=other, row=Help.objects.get(pk=booked.pk), place_path=world.gh.path, by=world.worker, now=NOW
     )
     said: list[str] = []
     undo_departure(person=booked.helper, by=world.worker, now=NOW, report=said.append)
@@ -135,10 +135,10 @@ def test_her_appointment_stands_again_if_nobody_has_taken_it_over(world: World, 
 def test_an_offer_that_meets_a_redemption_settles_it(world: World, card: Holder) -> None:
     asked = redemptions.redeem_hours(holder=card, minutes=60, service="hair", by=world.worker, now=NOW)
     offer = helping.request_or_offer_help(
-        person=world.wang, service="hair", words="", offers=True, by=world.worker, now=NOW
+        person=world.wang, service="hair", words="", is_offer=True, by=world.worker, now=NOW
     )
     said = HelpPlan("hair", world.wang, world.li, later(days=4), OVER, from_card=True)
-    assert helping.plan_help(said=said, row=offer, place_path=world.gh.path, by=world.worker, now=NOW) == asked
+    assert helping.plan_help(plan=said, row=offer, place_path=world.gh.path, by=world.worker, now=NOW) == asked
     assert not tasks(world.worker, "hours.asked")
 
 

@@ -21,7 +21,7 @@ NOW = later(days=3)
 
 def test_who_arranged_it_does_not_approve_it_even_after_it_was_rearranged(world: World) -> None:
     said = HelpPlan("visit", world.li, world.wang, later(hours=30), later(hours=31))
-    row = helping.plan_help(said=said, row=planned(world), place_path=world.gh.path, by=world.colleague, now=NOON)
+    row = helping.plan_help(plan=said, row=planned(world), place_path=world.gh.path, by=world.colleague, now=NOON)
     helping.record_help_given(row=row, began=said.starts, ended=said.ends, by=seen_by(world.li), now=NOW)
     helping.confirm_help(row=row, by=seen_by(world.wang), now=NOW)
     for arranger in (world.worker, world.colleague):

@@ -56,5 +56,5 @@ def test_a_helper_is_not_promised_a_call_once_the_time_is_agreed(world, monkeypa
     row = skills.request_skill(skill=Skill.objects.get(), person=world.wang, words="电扇坏了", **how)
     assert "社区会来约时间" in waiting_for(world.li, NOON)[0]
     said = helping.HelpPlan("visit", world.li, world.wang, later(hours=30), later(hours=31))
-    helping.plan_help(said=said, row=row, place_path=world.gh.path, **how)
+    helping.plan_help(plan=said, row=row, place_path=world.gh.path, **how)
     assert [text[:3] for text in waiting_for(world.li, NOON)] == ["约好了"]

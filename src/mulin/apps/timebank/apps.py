@@ -56,4 +56,4 @@ class TimebankConfig(AppConfig):
         search.register_number_lookup(self.label, person_lookup.find_person_id_by_card)
         availability.register("timebank", helps.list_helper_busy_spans)
         availability.register_booking_remark("timebank", helping.describe_missing_rules)
-        appointments.register(notices.TO_SERVED, notices.TO_HELPER)
+        appointments.register(notices.TO_RECIPIENT, notices.TO_HELPER)

@@ -36,7 +36,7 @@ def _list_help_history(person: Person, viewer: Viewer, most: int) -> Iterator[Hi
                 )
                 if part
             ),
-            stands=row.stands,
+            stands=row.status_label,
             url=reverse("timebank:help", args=[row.uuid]),
         )
 

@@ -18,9 +18,10 @@ from mulin.engines.ledger.pg_functions import build_pg_function_sql
 from mulin.engines.ledger.schema import build_create_triggers_sql, build_drop_triggers_sql
 
 PREFIX = "timebank"
+# The numbers of the system accounts. Newly earned hours come out of ISSUE, so all balances add up to zero.
 ISSUE, DEBT, POOL, FUND = 1, 2, 3, 4
 SYSTEM = "system"
-CORRECTED_DAYS = 3660
+EXTENDED_LATE_DAYS = 3660  # ten years: in effect no limit on late approval
 _SYSTEM_ACCOUNTS = (("issue", ISSUE), ("debt", DEBT), ("pool", POOL), ("fund", FUND))
 
 
@@ -42,12 +43,20 @@ def to_ledger_timestamp(at: datetime) -> int:
     return int(at.timestamp())
 
 
-def build_ledger_policy(row: RuleSet) -> Policy:
+def build_ledger_policy(rule_set: RuleSet) -> Policy:
     """Convert a stored rule set into the ledger engine's policy."""
-    figures: dict[str, Any] = json.loads(row.figures)
-    rates = {service: (top, bottom) for service, (top, bottom) in figures.pop("rates").items()}
+    figures: dict[str, Any] = json.loads(rule_set.figures)
+    rates = {service: (numerator, denominator) for service, (numerator, denominator) in figures.pop("rates").items()}
     relatives = frozenset(figures.pop("relatives"))
-    return Policy(row.code, row.starts_on, row.ends_on, row.source, rates=rates, relatives=relatives, **figures)
+    return Policy(
+        rule_set.code,
+        rule_set.starts_on,
+        rule_set.ends_on,
+        rule_set.source,
+        rates=rates,
+        relatives=relatives,
+        **figures,
+    )
 
 
 def list_ledger_policies() -> tuple[Policy, ...]:
@@ -55,11 +64,11 @@ def list_ledger_policies() -> tuple[Policy, ...]:
     return tuple(map(build_ledger_policy, RuleSet.objects.order_by("starts_on")))
 
 
-def open_ledger_store(rules: tuple[Policy, ...] = ()) -> SqliteStore | PostgresStore:
+def open_ledger_store(policies: tuple[Policy, ...] = ()) -> SqliteStore | PostgresStore:
     """Return the ledger store on Django's own connection, so that postings join the surrounding transaction."""
     connection.ensure_connection()
-    kind = SqliteStore if connection.vendor == "sqlite" else PostgresStore
-    return kind(connection.connection, rules, PREFIX)
+    store_class = SqliteStore if connection.vendor == "sqlite" else PostgresStore
+    return store_class(connection.connection, policies, PREFIX)
 
 
 def _build_opening_commands(at: int) -> list[Command]:
@@ -77,17 +86,20 @@ def _build_opening_commands(at: int) -> list[Command]:
 
 
 def post_to_ledger(
-    commands: Sequence[Command], *, now: datetime, linked: Sequence[tuple[int, int]] = (), again: bool = False
+    commands: Sequence[Command], *, now: datetime, linked: Sequence[tuple[int, int]] = (), allow_late: bool = False
 ) -> list[Result]:
     """Post commands to the ledger, in the caller's transaction or a new one.
 
-    `again` lifts the limit on late approval, so that a correction or an objection does not cost the helper
-    the hours.
+    `allow_late` lifts the limit on late approval, so that a correction or an objection does not cost the helper
+    the hours. `linked` lists ranges of commands that succeed or fail together.
     """
-    rules = tuple(replace(one, late_days=CORRECTED_DAYS) if again else one for one in list_ledger_policies())
+    policies = tuple(
+        replace(policy, late_days=EXTENDED_LATE_DAYS) if allow_late else policy for policy in list_ledger_policies()
+    )
     with transaction.atomic():
-        book = open_ledger_store(rules)
+        store = open_ledger_store(policies)
         # An empty ledger gets its system accounts with the first posting.
-        if not book.head()[0]:
-            ledger.post(book, _build_opening_commands(to_ledger_timestamp(now)))
-        return ledger.post(book, commands, linked)
+        last_row_number, _hash = store.head()
+        if not last_row_number:
+            ledger.post(store, _build_opening_commands(to_ledger_timestamp(now)))
+        return ledger.post(store, commands, linked)

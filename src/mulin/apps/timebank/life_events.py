@@ -10,7 +10,7 @@ from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.apps.timebank.actions import notices
-from mulin.apps.timebank.actions.helping import OPEN
+from mulin.apps.timebank.actions.helping import UNMATCHED_STATES
 from mulin.apps.timebank.models import Help
 from mulin.core.people import availability, life_events
 from mulin.core.people.life_events import (
@@ -30,7 +30,7 @@ TIMES = ("planned_at", "planned_from", "planned_until")
 
 
 def _select_upcoming_help(now: datetime) -> QuerySet[Help]:
-    return Help.objects.filter(Q(state__in=OPEN) | Q(state=State.PLANNED, planned_from__gt=now))
+    return Help.objects.filter(Q(state__in=UNMATCHED_STATES) | Q(state=State.PLANNED, planned_from__gt=now))
 
 
 def _save_appointments_for_undo(work: DepartureContext) -> None:

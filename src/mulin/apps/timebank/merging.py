@@ -12,7 +12,7 @@ from django.db.models import Q, Sum
 from django.utils.translation import gettext as _
 
 from mulin.apps.timebank import ledger_store
-from mulin.apps.timebank.actions.accounts import post_commands_or_refuse
+from mulin.apps.timebank.actions.accounts import post_ledger_commands
 from mulin.apps.timebank.models import Account, Application, Help, Holder, Posting
 from mulin.apps.timebank.rules.participants import get_ledger_identity
 from mulin.apps.timebank.rules.refusal_text import format_minutes
@@ -59,7 +59,7 @@ def _post_merge_transfer(work: MergeContext, source: Account, target: Account, m
         if card.status == "closed"
     ]
     move = Command(str(uuid.uuid4()), JOIN, source.id, target.id, minutes, at=at, made_by=who)
-    post_commands_or_refuse([*commands, move], now=work.now)
+    post_ledger_commands([*commands, move], now=work.now)
 
 
 def _split_merged_cards(work: MergeContext) -> None:

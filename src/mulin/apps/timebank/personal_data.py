@@ -59,7 +59,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for row in _select_help_of_person(person).order_by("pk"):
         side = _("帮别人") if row.helper_id == person.pk else _("请人帮忙")
         hers = row.insurance if row.helper_id == person.pk else row.objection_words
-        text = " ".join(filter(None, (row.get_service_display(), row.stands, row.words, hers, row.answer)))
+        text = " ".join(filter(None, (row.get_service_display(), row.status_label, row.words, hers, row.answer)))
         yield PersonalDataRow(row.asked_at, side, text, row.place_path)
 
 

@@ -6,7 +6,7 @@ from typing import Any
 
 from django.db.models import Q, QuerySet
 
-from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
+from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
 from mulin.apps.timebank.models import Application, Help, Holder, Signature, Skill
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -17,14 +17,14 @@ class HelpPolicy:
 
     def visible(self, rows: QuerySet[Help], viewer: Viewer, purpose: str) -> QuerySet[Help]:
         """Filter help for a viewer; the purpose `desk` is for workers only, any other includes both parties."""
-        keeping = viewer.build_scope_filter(KEEPER_PERMISSION)
+        keeping = viewer.build_scope_filter(MANAGE_HOURS_PERMISSION)
         if purpose == "desk" or not viewer.person:
             return rows.filter(keeping)
         return rows.filter(keeping | Q(helper__uuid=viewer.person) | Q(served__uuid=viewer.person))
 
     def may(self, viewer: Viewer, verb: str, row: Help) -> bool:
         """Allow both parties to read a help; anything else needs the time-bank permission at its place."""
-        if viewer.can(KEEPER_PERMISSION, row.place_path):
+        if viewer.can(MANAGE_HOURS_PERMISSION, row.place_path):
             return True
         own = {str(person.uuid) for person in (row.helper, row.served) if person is not None}
         return verb == "read" and viewer.person in own
@@ -35,14 +35,14 @@ class CardOwnerPolicy:
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Filter rows for a viewer; the purpose `desk` is for workers only, any other includes the owner."""
-        keeping = viewer.build_scope_filter(KEEPER_PERMISSION)
+        keeping = viewer.build_scope_filter(MANAGE_HOURS_PERMISSION)
         if purpose == "desk" or not viewer.person:
             return rows.filter(keeping)
         return rows.filter(keeping | Q(person__uuid=viewer.person))
 
     def may(self, viewer: Viewer, verb: str, row: Application | Holder) -> bool:
         """Allow the owner to read a row; anything else needs the time-bank permission at its place."""
-        return viewer.can(KEEPER_PERMISSION, row.place_path) or (
+        return viewer.can(MANAGE_HOURS_PERMISSION, row.place_path) or (
             verb == "read" and str(row.person.uuid) == viewer.person
         )
 
@@ -57,7 +57,7 @@ class SkillPolicy:
         """Allow anybody to read a resident's skill, and its owner or a time-bank worker to withdraw it."""
         if verb == "read":
             return row.person.left_on is None
-        return str(row.person.uuid) == viewer.person or viewer.can(KEEPER_PERMISSION, row.person.place_path)
+        return str(row.person.uuid) == viewer.person or viewer.can(MANAGE_HOURS_PERMISSION, row.person.place_path)
 
 
 def register_policies() -> None:
@@ -65,4 +65,4 @@ def register_policies() -> None:
     gate.register(Skill, SkillPolicy())
     gate.register(Application, CardOwnerPolicy())
     gate.register(Holder, CardOwnerPolicy())
-    gate.register(Signature, gate.PermissionPolicy(KEEPER_PERMISSION, "place__path"))
+    gate.register(Signature, gate.PermissionPolicy(MANAGE_HOURS_PERMISSION, "place__path"))

@@ -33,7 +33,7 @@ def export_help_rows(rows: QuerySet[Help]) -> Iterator[tuple[object, ...]]:
         times = row.planned_from, row.began, row.ended
         who = row.helper.name if row.helper else "", row.served.name if row.served else ""
         what = row.get_service_display(), get_community_title(row.place_path)
-        yield *who, *what, *times, row.minutes or "", row.stands
+        yield *who, *what, *times, row.minutes or "", row.status_label
 
 
 def export_national_report_rows(rows: QuerySet[Help]) -> Iterator[tuple[object, ...]]:

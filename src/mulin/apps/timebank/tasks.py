@@ -11,7 +11,7 @@ from django.db.models.functions import Coalesce
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
+from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
 from mulin.apps.timebank.actions.settlements import list_signing_paths
 from mulin.apps.timebank.models import Application, Clearing, Help, RuleSet, Signature
 from mulin.apps.timebank.queries import helps
@@ -77,7 +77,7 @@ def _select_open_settlements(viewer: Viewer, _now: datetime) -> QuerySet[Clearin
         clearing=OuterRef("pk"), place__path__in=list_signing_paths(viewer), signed_by=""
     )
     street = Place.objects.filter(
-        viewer.build_scope_filter(KEEPER_PERMISSION, "path"), kind=PlaceKind.STREET, parent=None
+        viewer.build_scope_filter(MANAGE_HOURS_PERMISSION, "path"), kind=PlaceKind.STREET, parent=None
     )
     return Clearing.objects.filter(Exists(unsigned) | Exists(street), agreed_at=None)
 
@@ -99,7 +99,7 @@ def register_tasks() -> None:
         TaskType(
             "hours.objection",
             _("处理服务异议"),
-            KEEPER_PERMISSION,
+            MANAGE_HOURS_PERMISSION,
             lambda viewer, _now: helps.select_help_in_state(viewer, helps.DISPUTED),
             day="objected_at",
             text="helper__name",
@@ -111,7 +111,7 @@ def register_tasks() -> None:
         TaskType(
             "hours.asked",
             _("安排志愿者"),
-            KEEPER_PERMISSION,
+            MANAGE_HOURS_PERMISSION,
             lambda viewer, _now: helps.select_help_in_state(viewer, State.ASKED),
             day="asked_at",
             due=_add_one_week,
@@ -124,7 +124,7 @@ def register_tasks() -> None:
         TaskType(
             "hours.record",
             _("登记服务时长"),
-            KEEPER_PERMISSION,
+            MANAGE_HOURS_PERMISSION,
             _select_help_to_record,
             day=Coalesce("ended", "planned_until"),
             due=compute_recording_deadline,
@@ -137,7 +137,7 @@ def register_tasks() -> None:
         TaskType(
             "hours.approve",
             _("审核服务时长"),
-            KEEPER_PERMISSION,
+            MANAGE_HOURS_PERMISSION,
             _select_help_to_approve,
             day="ended",
             due=compute_recording_deadline,
@@ -150,7 +150,7 @@ def register_tasks() -> None:
         TaskType(
             "hours.application",
             _("审核用卡申请"),
-            KEEPER_PERMISSION,
+            MANAGE_HOURS_PERMISSION,
             _select_applications_to_decide,
             day="asked_at",
             due=_add_one_week,
@@ -163,7 +163,7 @@ def register_tasks() -> None:
         TaskType(
             "hours.close",
             _("注销储蓄卡"),
-            KEEPER_PERMISSION,
+            MANAGE_HOURS_PERMISSION,
             lambda viewer, _now: select_cards_to_close(viewer),
             day="person__left_on",
             due=lambda day: day + ADVANCE_NOTICE,
@@ -175,7 +175,7 @@ def register_tasks() -> None:
         TaskType(
             "hours.clearing",
             _("核对结算单"),
-            KEEPER_PERMISSION,
+            MANAGE_HOURS_PERMISSION,
             _select_open_settlements,
             day="drawn_at",
             due=_add_one_week,
@@ -187,7 +187,7 @@ def register_tasks() -> None:
         TaskType(
             "hours.report",
             _("录入全国志愿服务信息系统"),
-            KEEPER_PERMISSION,
+            MANAGE_HOURS_PERMISSION,
             _select_oldest_unreported_help,
             day="ended",
             due=compute_recording_deadline,

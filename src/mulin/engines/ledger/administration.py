@@ -87,6 +87,6 @@ def apply_account_command(draft: LedgerDraft, command: Command) -> Result:
         refused = _validate_status_change(command, account)
     if refused:
         return refused
-    group = CommandRowWriter(draft, command, None, serialize_account_settings(command))
-    group.write_account_row(command.kind)
-    return Posted(tuple(group.rows))
+    writer = CommandRowWriter(draft, command, None, serialize_account_settings(command))
+    writer.write_account_row(command.kind)
+    return Posted(tuple(writer.rows))

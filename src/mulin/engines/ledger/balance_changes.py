@@ -65,14 +65,15 @@ class CommandRowWriter:
         self.policy = policy
         self.basis = basis
         self.first = draft.number + 1
-        self.extra = 0
+        self.extra_row_count = 0
         self.rows: list[Row] = []
 
     def _next_row_key(self, *, main: bool) -> str:
+        # The main row bears the command's key; side effects, such as a surplus moved to the pool, get a suffix.
         if main:
             return self.command.key
-        self.extra += 1
-        return f"{self.command.key}#{self.extra}"
+        self.extra_row_count += 1
+        return f"{self.command.key}#{self.extra_row_count}"
 
     def write_transfer_row(
         self,
@@ -90,13 +91,13 @@ class CommandRowWriter:
     ) -> Row:
         """Write one transfer row and update both accounts."""
         draft, command = self.draft, self.command
-        left, right = compute_balances_after(draft.accounts[src], draft.accounts[dst], phase, minutes)
+        src_after, dst_after = compute_balances_after(draft.accounts[src], draft.accounts[dst], phase, minutes)
         if phase in {"posted", "settled"}:
-            left, right = adjust_owed_minutes(kind, left, right, minutes)
-        draft.set_with_undo(draft.accounts, src, left)
-        draft.set_with_undo(draft.accounts, dst, right)
+            src_after, dst_after = adjust_owed_minutes(kind, src_after, dst_after, minutes)
+        draft.set_with_undo(draft.accounts, src, src_after)
+        draft.set_with_undo(draft.accounts, dst, dst_after)
         visit = command.visit if turn is not None else None
-        service = (
+        visit_columns = (
             (visit.id, turn, visit.helper, visit.beneficiary, visit.checkin, visit.checkout) if visit else (None,) * 6
         )
         row = draft.append(
@@ -108,11 +109,11 @@ class CommandRowWriter:
                 src,
                 dst,
                 minutes,
-                left.seq,
-                right.seq,
-                left.posted,
-                right.posted,
-                *service,
+                src_after.seq,
+                dst_after.seq,
+                src_after.posted,
+                dst_after.posted,
+                *visit_columns,
                 reverses,
                 settles,
                 self.first,

@@ -60,10 +60,10 @@ def _validate_visit_times(command: Command, visit: Visit, policy: Policy) -> Ref
 
 
 def _validate_visit_minutes(command: Command, visit: Visit, policy: Policy) -> Refused | None:
-    most = creditable(visit, policy)
-    if most is None:
+    max_minutes = creditable(visit, policy)
+    if max_minutes is None:
         return Refused("no_service")
-    return Refused("too_many_minutes", f"most={most}") if command.minutes > most else None
+    return Refused("too_many_minutes", f"most={max_minutes}") if command.minutes > max_minutes else None
 
 
 def _validate_overlap_and_day_cap(
@@ -73,11 +73,11 @@ def _validate_overlap_and_day_cap(
         if service.began < visit.checkout and visit.checkin < service.ended:
             return Refused("overlap", f"row={service.number}")
     day = local_day(visit.checkin)
-    that_day = sum(service.minutes for service in services if local_day(service.began) == day)
+    credited_that_day = sum(service.minutes for service in services if local_day(service.began) == day)
     # Without a cap in the policy, a day still has only 1,440 minutes.
     cap = 1440 if policy.day_cap is None else policy.day_cap
-    if that_day + command.minutes > cap:
-        return Refused("day_cap", f"cap={cap} credited={that_day}")
+    if credited_that_day + command.minutes > cap:
+        return Refused("day_cap", f"cap={cap} credited={credited_that_day}")
     return None
 
 
@@ -88,8 +88,8 @@ def validate_earning_visit(
     visit = command.visit
     if visit is None:
         return Refused("no_evidence")
-    use = draft.visits.get(visit.id)
-    if use is not None and use.live:
+    usage = draft.visits.get(visit.id)
+    if usage is not None and usage.in_effect:
         return Refused("visit_used")
     return (
         _validate_visit_people(command, visit, src, dst)
@@ -104,11 +104,11 @@ def find_review_reason(draft: LedgerDraft, command: Command, policy: Policy) -> 
     visit = command.visit
     if visit is None:
         return None
-    # A circle: the person served has recently served this helper in turn.
+    # A circle: the recipient has recently helped this helper in turn.
     if policy.circle_days:
         since = visit.checkin - policy.circle_days * DAY
         if any(
-            service.served == visit.helper and service.began >= since
+            service.recipient == visit.helper and service.began >= since
             for service in draft.services.get(visit.beneficiary, ())
         ):
             return "circle"

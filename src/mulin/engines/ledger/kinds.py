@@ -17,7 +17,7 @@ class TransferKind(NamedTuple):
     src, dst : frozenset of str
         Kinds of account.
     evidence : bool
-        A visit is wanted.
+        The command must carry a `Visit`, the record of the help given.
     approval : bool
         A second person must approve.
     reversible : bool
@@ -33,8 +33,8 @@ class TransferKind(NamedTuple):
 
 
 TRANSFERS: dict[str, TransferKind] = {
-    "earn": TransferKind(ISSUE, PERSON, evidence=True, approval=True),  # the only path on which service makes hours
-    "exchange": TransferKind(PERSON, PERSON, evidence=True),  # the one served pays; nothing is made
+    "earn": TransferKind(ISSUE, PERSON, evidence=True, approval=True),  # the only way in which help creates new hours
+    "exchange": TransferKind(PERSON, PERSON, evidence=True),  # the recipient pays; no hours are created
     "redeem": TransferKind(PERSON, ISSUE),
     "gift": TransferKind(PERSON, PERSON),
     "join": TransferKind(PERSON, PERSON),  # two accounts of one person; no cap, nothing is given away

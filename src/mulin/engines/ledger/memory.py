@@ -29,11 +29,11 @@ class MemoryStore:
     @contextmanager
     def transaction(self) -> Iterator[None]:
         """Run a block atomically, undoing its changes if it raises."""
-        mark = self._whole.mark()
+        savepoint = self._whole.create_savepoint()
         try:
             yield
         except BaseException:
-            self._whole.roll_back_to(mark)
+            self._whole.roll_back_to(savepoint)
             raise
         self._whole.clear_undo_log()
 

@@ -45,29 +45,27 @@ def apply_command_to_draft(draft: LedgerDraft, command: Command | None) -> Resul
     """Apply one command (None if malformed) to a draft ledger; a refusal leaves the draft unchanged."""
     if command is None:
         return Refused("malformed")
-    account_command, second, plain = (
-        command.kind in ACCOUNT_COMMANDS,
-        command.kind in PENDING_RESOLUTIONS,
-        command.kind in TRANSFERS,
-    )
-    if not (account_command or second or plain or command.kind == "reversal"):
+    is_account_command = command.kind in ACCOUNT_COMMANDS
+    is_resolution = command.kind in PENDING_RESOLUTIONS
+    is_transfer = command.kind in TRANSFERS
+    if not (is_account_command or is_resolution or is_transfer or command.kind == "reversal"):
         return Refused("unknown_kind")
     # Idempotency: a repeated command gets its first row back, and other content under that key is refused.
-    known = draft.keys.get(command.key)
-    if known is not None:
-        row = draft.rows[known]
+    existing_number = draft.keys.get(command.key)
+    if existing_number is not None:
+        row = draft.rows[existing_number]
         return Exists(row) if _is_same_request(draft, command, row) else Refused("key_reused", f"row={row.number}")
-    mark = draft.mark()
-    if plain:
+    savepoint = draft.create_savepoint()
+    if is_transfer:
         result = apply_transfer(draft, command)
-    elif second:
+    elif is_resolution:
         result = resolve_pending_transfer(draft, command)
-    elif account_command:
+    elif is_account_command:
         result = apply_account_command(draft, command)
     else:
         result = apply_reversal(draft, command)
     if isinstance(result, Refused):
-        draft.roll_back_to(mark)
+        draft.roll_back_to(savepoint)
     return result
 
 
@@ -103,20 +101,21 @@ def apply(state: State, command: Command) -> tuple[State, Result]:
 
 def _apply_linked_commands(draft: LedgerDraft, commands: Sequence[Command | None]) -> list[Result]:
     """Apply a chain of linked commands, either all of them or none."""
-    mark = draft.mark()
+    savepoint = draft.create_savepoint()
     results: list[Result] = []
     for position, command in enumerate(commands):
         result = apply_command_to_draft(draft, command)
         if isinstance(result, Refused):
-            draft.roll_back_to(mark)
-            others: list[Result] = [Refused("linked", f"position={position}") for _ in commands]
-            others[position] = result
-            return others
+            draft.roll_back_to(savepoint)
+            refusals: list[Result] = [Refused("linked", f"position={position}") for _ in commands]
+            refusals[position] = result
+            return refusals
         results.append(result)
-    known = sum(isinstance(result, Exists) for result in results)
-    if 0 < known < len(results):
-        draft.roll_back_to(mark)
-        return [Refused("linked_partly_known", f"known={known}") for _ in commands]
+    repeated = sum(isinstance(result, Exists) for result in results)
+    # A chain is either wholly new or wholly a repeat; a mixture would post only a part of it.
+    if 0 < repeated < len(results):
+        draft.roll_back_to(savepoint)
+        return [Refused("linked_partly_known", f"known={repeated}") for _ in commands]
     return results
 
 
@@ -124,18 +123,18 @@ def apply_commands_to_draft(
     draft: LedgerDraft, commands: Sequence[Command | None], linked: Sequence[tuple[int, int]] = ()
 ) -> Iterator[Result]:
     """Apply commands to a draft as `apply_batch` does, yielding each result once it can no longer be undone."""
-    place = 0
+    position = 0
     for start, stop in linked:
-        if not place <= start < stop <= len(commands):
+        if not position <= start < stop <= len(commands):
             raise ValueError(f"linked range {start}:{stop} is out of order")
-        place = stop
-    place = 0
+        position = stop
+    position = 0
     # The empty range at the end picks up the unlinked commands after the last chain.
     for start, stop in (*linked, (len(commands), len(commands))):
-        for command in commands[place:start]:
+        for command in commands[position:start]:
             yield apply_command_to_draft(draft, command)
         yield from _apply_linked_commands(draft, commands[start:stop])
-        place = stop
+        position = stop
 
 
 def apply_batch(

@@ -28,9 +28,9 @@ def _validate_reversal(draft: LedgerDraft, command: Command, row: Row) -> Refuse
     return None
 
 
-def _reverse_row(group: CommandRowWriter, row: Row) -> Refused | None:
+def _reverse_row(writer: CommandRowWriter, row: Row) -> Refused | None:
     """Move one row's minutes back; the debt account lends any minutes the payer no longer has."""
-    draft = group.draft
+    draft = writer.draft
     payer, receiver, minutes = row.dst or 0, row.src, row.minutes
     # Rows that the engine added to a command, such as surplus, have keys of the form key#1.
     main = "#" not in row.key
@@ -38,9 +38,9 @@ def _reverse_row(group: CommandRowWriter, row: Row) -> Refused | None:
     if room is not None and room < minutes:
         if "debt" not in draft.roles:
             return Refused("no_account", "kind=debt")
-        group.write_transfer_row("debt", draft.roles["debt"], payer, minutes - max(0, room), main=False)
-    group.write_transfer_row("reversal", payer, receiver, minutes, main=main, reverses=row.number)
-    return move_surplus_to_pool(group, receiver, minutes, None) if main else None
+        writer.write_transfer_row("debt", draft.roles["debt"], payer, minutes - max(0, room), main=False)
+    writer.write_transfer_row("reversal", payer, receiver, minutes, main=main, reverses=row.number)
+    return move_surplus_to_pool(writer, receiver, minutes, None) if main else None
 
 
 def apply_reversal(draft: LedgerDraft, command: Command) -> Result:
@@ -53,9 +53,11 @@ def apply_reversal(draft: LedgerDraft, command: Command) -> Result:
     if refused:
         return refused
     policy = in_force(draft.policies, command.at)
-    made = CommandRowWriter(draft, command, None if policy is None else policy.id, serialize_command_evidence(command))
+    writer = CommandRowWriter(
+        draft, command, None if policy is None else policy.id, serialize_command_evidence(command)
+    )
     for member in reversed([*iter_command_rows(draft.rows, row.first)]):
-        refused = _reverse_row(made, member)
+        refused = _reverse_row(writer, member)
         if refused:
             return refused
-    return Posted(tuple(made.rows))
+    return Posted(tuple(writer.rows))

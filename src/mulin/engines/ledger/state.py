@@ -16,7 +16,7 @@ class CreditedService(NamedTuple):
     """A helper's service that has earned minutes and has not been reversed or voided."""
 
     number: int
-    served: str
+    recipient: str
     began: int
     ended: int
     minutes: int
@@ -27,7 +27,7 @@ class VisitUsage(NamedTuple):
     """The number of times a visit has been posted, and whether its latest row is still in effect."""
 
     turn: int
-    live: bool
+    in_effect: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,10 +44,10 @@ class State:
         Rows by number, whole groups of them; numbers by key.
     reversed_by, settled_by : mapping of int to int
         Number of the row that reversed or settled a row.
-    visits : mapping of str to Use
+    visits : mapping of str to VisitUsage
         Visits that have been entered.
-    services : mapping of str to tuple of Service
-        Standing services by helper reference.
+    services : mapping of str to tuple of CreditedService
+        Services whose credit is still in effect, by helper reference.
     number, head : int, str
         Number and hash of the last row.
 
@@ -99,7 +99,7 @@ class LedgerDraft:
         self.policies = state.policies
         self.accounts = dict(state.accounts)
         self.rows = dict(state.rows)
-        self.texts: dict[int, str] = {}  # of the rows written here, as they were hashed
+        self.texts: dict[int, str] = {}  # the JSON that was hashed for each new row, by row number
         self.keys = dict(state.keys)
         self.reversed_by = dict(state.reversed_by)
         self.settled_by = dict(state.settled_by)
@@ -112,17 +112,17 @@ class LedgerDraft:
         }
         self._undo: list[tuple[dict[Any, Any], Any, Any]] = []
 
-    def mark(self) -> tuple[int, int, str]:
+    def create_savepoint(self) -> tuple[int, int, str]:
         """Return a savepoint to which the draft can be rolled back."""
         return len(self._undo), self.number, self.head
 
-    def roll_back_to(self, mark: tuple[int, int, str]) -> None:
+    def roll_back_to(self, savepoint: tuple[int, int, str]) -> None:
         """Undo every change made to the draft since a savepoint."""
-        length, number, self.head = mark
+        undo_length, number, self.head = savepoint
         for written in range(number + 1, self.number + 1):
             del self.keys[self.rows.pop(written).key]
         self.number = number
-        while len(self._undo) > length:
+        while len(self._undo) > undo_length:
             table, key, old = self._undo.pop()
             if old is _ABSENT:
                 del table[key]
@@ -178,7 +178,7 @@ class LedgerDraft:
             if row.phase != "settled":
                 self._release_visit(self.rows[row.settles])
         if row.visit is not None:
-            self.set_with_undo(self.visits, row.visit, VisitUsage(row.turn or 1, live=True))
+            self.set_with_undo(self.visits, row.visit, VisitUsage(row.turn or 1, in_effect=True))
             service = CreditedService(row.number, row.served or "", row.began or 0, row.ended or 0, row.minutes, row.at)
             self.set_with_undo(self.services, row.helper, (*self.services.get(row.helper or "", ()), service))
 
@@ -187,10 +187,10 @@ class LedgerDraft:
         origin = row if row.settles is None else self.rows[row.settles]
         if origin.visit is None:
             return
-        use = self.visits.get(origin.visit)
-        if use is not None and use.turn == origin.turn:
-            self.set_with_undo(self.visits, origin.visit, VisitUsage(use.turn, live=False))
+        usage = self.visits.get(origin.visit)
+        if usage is not None and usage.turn == origin.turn:
+            self.set_with_undo(self.visits, origin.visit, VisitUsage(usage.turn, in_effect=False))
         helper = origin.helper or ""
         if helper in self.services:
-            standing = tuple(service for service in self.services[helper] if service.number != origin.number)
-            self.set_with_undo(self.services, helper, standing)
+            remaining = tuple(service for service in self.services[helper] if service.number != origin.number)
+            self.set_with_undo(self.services, helper, remaining)

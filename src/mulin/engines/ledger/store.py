@@ -140,19 +140,21 @@ def post(store: Store, commands: Sequence[Command], linked: Sequence[tuple[int, 
         transaction of its own.
 
     """
-    sound = mask_malformed_commands(commands)
+    checked_commands = mask_malformed_commands(commands)
     with store.transaction():
-        draft = LedgerDraft(store.load_locked(needs(sound, store.policies)))
-        before = written = draft.number
+        draft = LedgerDraft(store.load_locked(needs(checked_commands, store.policies)))
+        last_old_row = last_flushed_row = draft.number
         results = []
-        for result in apply_commands_to_draft(draft, sound, linked):
+        for result in apply_commands_to_draft(draft, checked_commands, linked):
             results.append(result)
-            if draft.number > written + FLUSH_BATCH_ROWS:  # the last part is left for the accounts to go with
-                store.flush(draft.list_rows_between(written, written + FLUSH_BATCH_ROWS), (), draft.texts)
-                written += FLUSH_BATCH_ROWS
-        if draft.number > written:
-            journal = draft.list_rows_between(before, draft.number)
-            touched = {row.src for row in journal} | {row.dst for row in journal if row.dst is not None}
+            if draft.number > last_flushed_row + FLUSH_BATCH_ROWS:  # keep some rows for the final flush
+                store.flush(
+                    draft.list_rows_between(last_flushed_row, last_flushed_row + FLUSH_BATCH_ROWS), (), draft.texts
+                )
+                last_flushed_row += FLUSH_BATCH_ROWS
+        if draft.number > last_flushed_row:
+            new_rows = draft.list_rows_between(last_old_row, draft.number)
+            touched = {row.src for row in new_rows} | {row.dst for row in new_rows if row.dst is not None}
             changed = [draft.accounts[number] for number in sorted(touched)]
-            store.flush(journal[written - before :], changed, draft.texts)
+            store.flush(new_rows[last_flushed_row - last_old_row :], changed, draft.texts)
     return results

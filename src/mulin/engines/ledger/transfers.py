@@ -22,16 +22,16 @@ def serialize_command_evidence(command: Command) -> str:
     return _serialize_evidence(command.visit, command.relation, command.age, command.reason or None)
 
 
-@functools.lru_cache(maxsize=256)  # most say nothing, or the same as the one before
+@functools.lru_cache(maxsize=256)  # most commands carry no evidence, or the same as the one before
 def _serialize_evidence(visit: Visit | None, relation: str | None, age: int | None, reason: str | None) -> str:
     parts = {"visit": visit and visit._asdict(), "relation": relation, "age": age, "reason": reason}
     evidence = {name: part for name, part in parts.items() if part is not None}
     return encode_json_unchecked(evidence) if evidence else ""
 
 
-def move_surplus_to_pool(group: CommandRowWriter, account: int, minutes: int, store_cap: int | None) -> Refused | None:
+def move_surplus_to_pool(writer: CommandRowWriter, account: int, minutes: int, store_cap: int | None) -> Refused | None:
     """Move any balance above the store cap or the ceiling to the account's pool, at most `minutes`."""
-    draft = group.draft
+    draft = writer.draft
     holder = draft.accounts[account]
     limits = [] if holder.ceiling is None else [holder.ceiling - holder.held_in]
     if store_cap is not None:
@@ -47,7 +47,7 @@ def move_surplus_to_pool(group: CommandRowWriter, account: int, minutes: int, st
     if pool.space is not None and excess > pool.space:
         return Refused("ceiling", f"account={pool.id} space={pool.space}")
     if excess > 0:
-        group.write_transfer_row("surplus", account, holder.pool, excess, main=False)
+        writer.write_transfer_row("surplus", account, holder.pool, excess, main=False)
     return None
 
 
@@ -133,6 +133,7 @@ def apply_transfer(draft: LedgerDraft, command: Command) -> Result:
     policy = in_force(draft.policies, command.visit.checkin if kind.evidence and command.visit else command.at)
     if policy is None:
         return _validate_transfer_accounts(command, kind, src, dst) or Refused("no_policy")
+    # Each check returns a refusal or None, so the rows are written only if all of them pass.
     return (
         _validate_transfer_accounts(command, kind, src, dst)
         or _validate_policy_and_approval(command, kind, policy)
@@ -144,29 +145,29 @@ def apply_transfer(draft: LedgerDraft, command: Command) -> Result:
 
 
 def _write_transfer_rows(draft: LedgerDraft, command: Command, policy: Policy, src: Account) -> Result:
-    group = CommandRowWriter(draft, command, policy.id, serialize_command_evidence(command))
-    review = earning.find_review_reason(draft, command, policy) if command.kind == "earn" else None
-    until = command.pending
-    if review:
+    writer = CommandRowWriter(draft, command, policy.id, serialize_command_evidence(command))
+    review_reason = earning.find_review_reason(draft, command, policy) if command.kind == "earn" else None
+    held_until = command.pending
+    if review_reason:
         # An earning under review is held, not posted, until someone else settles it or the review period ends.
-        until = max(until or 0, command.at + policy.review_days * DAY)
-    turn = None
+        held_until = max(held_until or 0, command.at + policy.review_days * DAY)
+    turn = None  # counts the postings of this visit: after a reversal it may earn again
     if TRANSFERS[command.kind].evidence and command.visit is not None:
-        use = draft.visits.get(command.visit.id)
-        turn = 1 if use is None else use.turn + 1
-    phase = "posted" if until is None else "held"
-    group.write_transfer_row(
-        command.kind, src.id, command.dst, command.minutes, main=True, phase=phase, turn=turn, until=until
+        usage = draft.visits.get(command.visit.id)
+        turn = 1 if usage is None else usage.turn + 1
+    phase = "posted" if held_until is None else "held"
+    writer.write_transfer_row(
+        command.kind, src.id, command.dst, command.minutes, main=True, phase=phase, turn=turn, until=held_until
     )
     if command.kind == "writeoff":
-        group.write_transfer_row("repay", command.dst, draft.roles["debt"], command.minutes, main=False)
+        writer.write_transfer_row("repay", command.dst, draft.roles["debt"], command.minutes, main=False)
     if phase == "posted" and command.kind in CREDITS_WITH_SURPLUS:
-        refused = move_surplus_to_pool(group, command.dst, command.minutes, policy.store_cap)
+        refused = move_surplus_to_pool(writer, command.dst, command.minutes, policy.store_cap)
         if refused:
             return refused
-    soft = policy.soft_floor
-    low = soft is not None and src.kind == "person" and draft.accounts[src.id].posted < soft
-    return Posted(tuple(group.rows), ("soft_floor",) if low else (), review)
+    soft_floor = policy.soft_floor
+    below_soft_floor = soft_floor is not None and src.kind == "person" and draft.accounts[src.id].posted < soft_floor
+    return Posted(tuple(writer.rows), ("soft_floor",) if below_soft_floor else (), review_reason)
 
 
 def matches_referenced_row(command: Command, src: int | None, dst: int | None, minutes: int) -> bool:
@@ -186,7 +187,7 @@ def _may_settle(command: Command, row: Row) -> bool:
 def _validate_pending_resolution(draft: LedgerDraft, command: Command, row: Row) -> Refused | None:
     """Return why a pending transfer cannot be settled, voided or expired now, or None if it can."""
     if row.src not in draft.accounts or row.dst not in draft.accounts:
-        return Refused("no_transfer")  # it was not there yet when the locks were taken
+        return Refused("no_transfer")  # the row is newer than the locks, so its accounts were not loaded
     if row.number in draft.settled_by:
         return Refused("settled", f"row={draft.settled_by[row.number]}")
     if not matches_referenced_row(command, row.src, row.dst, row.minutes):
@@ -210,12 +211,12 @@ def resolve_pending_transfer(draft: LedgerDraft, command: Command) -> Result:
     refused = _validate_pending_resolution(draft, command, row)
     if refused:
         return refused
-    group = CommandRowWriter(draft, command, row.policy, serialize_command_evidence(command))
+    writer = CommandRowWriter(draft, command, row.policy, serialize_command_evidence(command))
     phase = PENDING_RESOLUTIONS[command.kind]
-    group.write_transfer_row(row.kind, row.src, row.dst, row.minutes, main=True, phase=phase, settles=number)
+    writer.write_transfer_row(row.kind, row.src, row.dst, row.minutes, main=True, phase=phase, settles=number)
     if phase == "settled" and row.kind in CREDITS_WITH_SURPLUS:
         policy = next((policy for policy in draft.policies if policy.id == row.policy), None)
-        refused = move_surplus_to_pool(group, row.dst, row.minutes, None if policy is None else policy.store_cap)
+        refused = move_surplus_to_pool(writer, row.dst, row.minutes, None if policy is None else policy.store_cap)
         if refused:
             return refused
-    return Posted(tuple(group.rows))
+    return Posted(tuple(writer.rows))

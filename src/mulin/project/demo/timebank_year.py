@@ -58,7 +58,7 @@ class TimebankSeeder:
         for start in (begun, begun - HELP_DURATION, begun - 2 * HELP_DURATION, begun - 3 * HELP_DURATION):
             said = HelpPlan(kind, helper, served, start, start + HELP_DURATION, from_card)
             with suppress(Refusal):
-                return helping.plan_help(said=said, place_path=served.place_path, by=self.get_staff_member(0), now=now)
+                return helping.plan_help(plan=said, place_path=served.place_path, by=self.get_staff_member(0), now=now)
         raise RuntimeError(f"{helper.name} has no hour left on {begun:%d %B}")
 
     def record_help_given(self, row: Help, now: datetime) -> Help:
@@ -90,7 +90,7 @@ class TimebankSeeder:
             row = self.approve_help(row, begun + 20 * HOUR)
             if row.state == Help.State.HELD:  # the two help each other
                 yield begun + 21 * HOUR
-                claims.review_held_help(row=row, right=True, by=self.get_staff_member(2), now=begun + 21 * HOUR)
+                claims.review_held_help(row=row, accept=True, by=self.get_staff_member(2), now=begun + 21 * HOUR)
 
     def seed_returned_help(self) -> Timeline:
         """Seed help from the recipient to one of the helpers, which is held for a second review."""
@@ -104,7 +104,7 @@ class TimebankSeeder:
             row = self.approve_help(row, begun + 25 * HOUR)
             if looked and row.state == Help.State.HELD:
                 yield begun + 26 * HOUR
-                claims.review_held_help(row=row, right=True, by=self.get_staff_member(2), now=begun + 26 * HOUR)
+                claims.review_held_help(row=row, accept=True, by=self.get_staff_member(2), now=begun + 26 * HOUR)
 
     def seed_forged_claim(self) -> Timeline:
         """Seed a claim that overlaps another visit, and its refusal by the ledger and by the secretary."""
@@ -126,7 +126,7 @@ class TimebankSeeder:
             raise RuntimeError("hours were made up and credited")
         yield begun + 22 * HOUR
         why = "那个时候他在别家帮忙，有签过名的条子。"
-        claims.reject_help(row=row, why=why, by=self.get_staff_member(2), now=begun + 22 * HOUR)
+        claims.reject_help(row=row, reason=why, by=self.get_staff_member(2), now=begun + 22 * HOUR)
 
     def apply_for_hour(self, person: Person, kind: str, words: str, now: datetime, service: str = "") -> Application:
         """Apply at the counter for one hour on a resident's behalf."""
@@ -164,10 +164,10 @@ class TimebankSeeder:
         yield now
         by = self.get_staff_member(0)
         words = "星期四上午要去社区医院，想请人陪一下。"
-        helping.request_or_offer_help(person=self.served, service="clinic", words=words, offers=False, by=by, now=now)
+        helping.request_or_offer_help(person=self.served, service="clinic", words=words, is_offer=False, by=by, now=now)
         words = "周末有空，水龙头、灯泡都会修。"
         helping.request_or_offer_help(
-            person=self.helpers[1], service="repairs", words=words, offers=True, by=by, now=now
+            person=self.helpers[1], service="repairs", words=words, is_offer=True, by=by, now=now
         )
         self.stage.done += 2
 
@@ -197,7 +197,7 @@ def seed_batch_approvals(stage: DemoContext) -> Timeline:
         yield now
         pile = Help.objects.filter(state=Help.State.CONFIRMED, ended__lt=now).values_list("uuid", flat=True)
         for row, why in claims.approve_help_batch(uuids=list(pile), by=by, now=now):
-            claims.reject_help(row=row, why=why, by=by, now=now)
+            claims.reject_help(row=row, reason=why, by=by, now=now)
             stage.done += 1
         volunteer_system.mark_hours_reported(before=to_local_date(now), by=by, now=now)
         stage.done += 1

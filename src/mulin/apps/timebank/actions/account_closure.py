@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from mulin.apps.timebank import ledger_store
-from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION, get_or_open_account, post_commands_or_refuse
+from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION, get_or_open_account, post_ledger_commands
 from mulin.apps.timebank.models import Account, Help, Holder
 from mulin.apps.timebank.rules.participants import get_ledger_identity
 from mulin.apps.timebank.rules.refusal_text import format_minutes
@@ -38,7 +38,7 @@ def close_card(
 
     Everything is posted together or not at all. What the heir may not store goes to the public pool.
     """
-    gate.require_permission(by, KEEPER_PERMISSION, row)
+    gate.require_permission(by, MANAGE_HOURS_PERMISSION, row)
     with transaction.atomic():
         row = Holder.objects.select_for_update().get(pk=row.pk)
         card = Account.objects.get(pk=row.account)
@@ -79,5 +79,5 @@ def close_card(
         if left - given:
             add_ledger_command("donate", ledger_store.POOL, left - given)
         add_ledger_command("close")
-        post_commands_or_refuse(commands, now=now)
+        post_ledger_commands(commands, now=now)
     return given, left - given

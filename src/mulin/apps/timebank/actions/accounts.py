@@ -24,7 +24,7 @@ from mulin.core.records.locking import bulk_save_locked_rows
 from mulin.core.refusals import Refusal, require
 from mulin.engines.ledger import Command, Posted, Refused, Result, Settings, in_force
 
-KEEPER_PERMISSION = "hours.keep"
+MANAGE_HOURS_PERMISSION = "hours.keep"
 
 
 def require_still_resident(person: Person, other: Person | None = None) -> None:
@@ -42,23 +42,26 @@ def require_still_resident(person: Person, other: Person | None = None) -> None:
 
 def require_uninvolved_worker(by: Viewer, *people: Person | None) -> None:
     """Refuse a worker who would decide about their own card or their own help."""
-    require(not is_participant(by, {str(one.uuid) for one in people if one}), _("这件事和您自己有关，要请同事来办。"))
+    require(
+        not is_participant(by, {str(person.uuid) for person in people if person}),
+        _("这件事和您自己有关，要请同事来办。"),
+    )
 
 
 def require_redemption_age(person: Person, at: datetime) -> None:
     """Refuse to spend a person's hours below the minimum age that the rules set."""
-    rules = in_force(ledger_store.list_ledger_policies(), ledger_store.to_ledger_timestamp(at))
-    if rules is None or not rules.redeem_age:
+    policy = in_force(ledger_store.list_ledger_policies(), ledger_store.to_ledger_timestamp(at))
+    if policy is None or not policy.redeem_age:
         return
     age = compute_age(person, to_local_date(at))
     if age is None:
         raise Refusal(_("兑换要看年龄，登记里还没有出生年份，请先到社区窗口补上。"))
-    require(age >= rules.redeem_age, describe_ledger_refusal("age", f"from={rules.redeem_age}"))
+    require(age >= policy.redeem_age, describe_ledger_refusal("age", f"from={policy.redeem_age}"))
 
 
-def post_commands_or_refuse(commands: Sequence[Command], *, now: datetime, again: bool = False) -> list[Result]:
+def post_ledger_commands(commands: Sequence[Command], *, now: datetime, allow_late: bool = False) -> list[Result]:
     """Post ledger commands, all or none; raise the ledger's refusal as a readable message."""
-    results = ledger_store.post_to_ledger(commands, now=now, linked=[(0, len(commands))], again=again)
+    results = ledger_store.post_to_ledger(commands, now=now, linked=[(0, len(commands))], allow_late=allow_late)
     for result in results:
         # "linked" only means that another command of the batch failed; report that one.
         if isinstance(result, Refused) and result.code != "linked":
@@ -73,34 +76,35 @@ def get_or_open_account(person: Person, *, by: Viewer, now: datetime) -> Holder:
 
 def get_or_open_accounts(people: Iterable[Person], *, by: Viewer, now: datetime) -> dict[int, Holder]:
     """Return people's time-bank accounts by person id, opening missing ones, in the caller's transaction."""
-    known = {person.pk: person for person in people}
-    locking = Person.objects.select_for_update(no_key=True).filter(pk__in=known)
-    list(locking.order_by("pk").values_list("pk"))  # two at once open one
-    found = {row.person_id: row for row in Holder.objects.filter(person__in=known)}
+    people_by_id = {person.pk: person for person in people}
+    people_to_lock = Person.objects.select_for_update(no_key=True).filter(pk__in=people_by_id)
+    # Lock the people first, so that two simultaneous requests cannot each open an account.
+    list(people_to_lock.order_by("pk").values_list("pk"))
+    existing = {holder.person_id: holder for holder in Holder.objects.filter(person__in=people_by_id)}
     # The account number derives from the row's primary key, so the row starts with a placeholder.
-    fresh = Holder.objects.bulk_create(
-        Holder(account=-key, person=person, place_path=person.place_path, opened_at=now)
-        for key, person in known.items()
-        if key not in found
+    created = Holder.objects.bulk_create(
+        Holder(account=-person_id, person=person, place_path=person.place_path, opened_at=now)
+        for person_id, person in people_by_id.items()
+        if person_id not in existing
     )
-    if not fresh:
-        return found
-    for row in fresh:
-        row.account = compute_account_number(row.pk)
-    bulk_save_locked_rows(fresh, ["account"])
+    if not created:
+        return existing
+    for holder in created:
+        holder.account = compute_account_number(holder.pk)
+    bulk_save_locked_rows(created, ["account"])
     openings = [
         Command(
-            f"open-{row.account}",
+            f"open-{holder.account}",
             "open",
-            row.account,
+            holder.account,
             at=ledger_store.to_ledger_timestamp(now),
             made_by=get_ledger_identity(by) or SYSTEM.ref,
-            settings=Settings("person", str(row.person.uuid), 0, None, ledger_store.POOL),
+            settings=Settings("person", str(holder.person.uuid), 0, None, ledger_store.POOL),
         )
-        for row in fresh
+        for holder in created
     ]
-    post_commands_or_refuse(openings, now=now)
-    return found | {row.person_id: row for row in fresh}
+    post_ledger_commands(openings, now=now)
+    return existing | {holder.person_id: holder for holder in created}
 
 
 def get_or_open_account_atomically(person: Person, *, by: Viewer, now: datetime) -> Holder:
@@ -111,20 +115,20 @@ def get_or_open_account_atomically(person: Person, *, by: Viewer, now: datetime)
 
 def freeze_or_thaw_account(*, row: Holder, kind: str, by: Viewer, now: datetime) -> None:
     """Freeze a time-bank account during an inquiry, or thaw it; `close_card` closes it."""
-    gate.require_permission(by, KEEPER_PERMISSION, row)
+    gate.require_permission(by, MANAGE_HOURS_PERMISSION, row)
     if kind == "thaw":
         require_still_resident(row.person)
         require_uninvolved_worker(by, row.person)
     with transaction.atomic():
         row = Holder.objects.select_for_update().get(pk=row.pk)
-        step = Command(
+        command = Command(
             str(uuid.uuid4()),
             kind,
             row.account,
             at=ledger_store.to_ledger_timestamp(now),
             made_by=get_ledger_identity(by),
         )
-        post_commands_or_refuse([step], now=now)
+        post_ledger_commands([command], now=now)
 
 
 def replace_lost_card(*, row: Holder, lost: int, by: Viewer, now: datetime) -> Holder:
@@ -132,7 +136,7 @@ def replace_lost_card(*, row: Holder, lost: int, by: Viewer, now: datetime) -> H
 
     The account and its savings stay; a repeated submission changes nothing.
     """
-    gate.require_permission(by, KEEPER_PERMISSION, row)
+    gate.require_permission(by, MANAGE_HOURS_PERMISSION, row)
     with transaction.atomic():
         row = Holder.objects.select_for_update().get(pk=row.pk)
         require_still_resident(row.person)

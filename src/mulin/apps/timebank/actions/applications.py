@@ -10,10 +10,10 @@ from django.utils.translation import gettext as _
 from mulin.apps.timebank import ledger_store
 from mulin.apps.timebank.actions import account_closure, notices, redemptions
 from mulin.apps.timebank.actions.accounts import (
-    KEEPER_PERMISSION,
+    MANAGE_HOURS_PERMISSION,
     get_account_balance,
     get_or_open_account,
-    post_commands_or_refuse,
+    post_ledger_commands,
     require_still_resident,
 )
 from mulin.apps.timebank.models import Application, Relation
@@ -49,7 +49,7 @@ def create_card_application(
 ) -> Application:
     """Record an application to change a time-bank card; somebody who did not enter it decides."""
     if str(person.uuid) != by.person or kind in SETTLEMENT_KINDS:
-        require_permission_at(by, KEEPER_PERMISSION, person.place_path)
+        require_permission_at(by, MANAGE_HOURS_PERMISSION, person.place_path)
     require(kind in Kind.values, _("请选要做什么。"))
     _require_resident_unless_settling(kind, person, to)
     require(minutes > 0 or kind == Kind.CLOSE, _("时间要多于 0 分钟。"))
@@ -97,7 +97,7 @@ def is_involved_in_application(row: Application, by: Viewer) -> bool:
 def _lock_application_for_decision(row: Application, by: Viewer) -> Application:
     rows = Application.objects.select_for_update(of=("self",)).select_related("person", "to")
     row = rows.get(pk=row.pk)
-    gate.require_permission(by, KEEPER_PERMISSION, row)
+    gate.require_permission(by, MANAGE_HOURS_PERMISSION, row)
     if row.state == State.ASKED and is_involved_in_application(row, by):
         raise Refusal(_("这件事是您记的，或者和您有关，要请另一位同事来定。"))
     return row
@@ -150,7 +150,7 @@ def approve_card_application(*, row: Application, by: Viewer, now: datetime) -> 
                 holder=holder, minutes=row.minutes, service=row.service, words=row.words, by=by, now=now
             )
         else:
-            post_commands_or_refuse([_build_transfer_command(row, by, now)], now=now)
+            post_ledger_commands([_build_transfer_command(row, by, now)], now=now)
             if row.kind == Kind.GIFT:
                 redemptions.require_redemptions_covered(get_or_open_account(row.person, by=by, now=now))
         row.state, row.decided_at, row.decided_by = State.DONE, now, get_ledger_identity(by)

@@ -9,7 +9,7 @@ from django.db import transaction
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
+from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
 from mulin.apps.timebank.models import Proof, Service
 from mulin.apps.timebank.queries.totals import select_credited_postings
 from mulin.core.gate import Viewer
@@ -21,7 +21,7 @@ from mulin.core.refusals import Refusal
 
 def issue_hours_certificate(*, person: Person, year: int, by: Viewer, now: datetime) -> Proof:
     """Issue a publicly checkable certificate of a year's credited hours; identical figures reuse the number."""
-    if str(person.uuid) != by.person and not by.can(KEEPER_PERMISSION, person.place_path):
+    if str(person.uuid) != by.person and not by.can(MANAGE_HOURS_PERMISSION, person.place_path):
         raise Http404
     first, last = date(year, 1, 1), min(date(year, 12, 31), to_local_date(now))
     rows = list(select_credited_postings(first, last, str(person.uuid)))

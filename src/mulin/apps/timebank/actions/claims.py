@@ -13,10 +13,10 @@ from django.utils.translation import gettext as _
 from mulin.apps.timebank import ledger_store
 from mulin.apps.timebank.actions import notices
 from mulin.apps.timebank.actions.accounts import (
-    KEEPER_PERMISSION,
+    MANAGE_HOURS_PERMISSION,
     get_or_open_accounts,
     get_review_reason,
-    post_commands_or_refuse,
+    post_ledger_commands,
     require_uninvolved_worker,
 )
 from mulin.apps.timebank.actions.corrections import correct_help_people, correct_help_times
@@ -52,44 +52,50 @@ State = Help.State
 
 def on_help_confirmed(event: HelpConfirmed) -> None:
     """Queue help that another app planned and confirmed for approval; a repeated event adds nothing."""
-    people = Person.objects.filter(uuid__in={who for one in event.given for who in (one.helper, one.served) if who})
-    known = {str(name): key for name, key in people.values_list("uuid", "pk")}
-    waiting = Help.objects.filter(uuid__in=[one.help for one in event.given]).values_list("uuid", flat=True)
-    there = set(map(str, waiting))
+    people = Person.objects.filter(
+        uuid__in={party for visit in event.given for party in (visit.helper, visit.served) if party}
+    )
+    person_ids = {str(person_uuid): pk for person_uuid, pk in people.values_list("uuid", "pk")}
+    stored = Help.objects.filter(uuid__in=[visit.help for visit in event.given]).values_list("uuid", flat=True)
+    stored_uuids = set(map(str, stored))
     Help.objects.bulk_create(
         Help(
-            uuid=one.help,
+            uuid=visit.help,
             state=State.CONFIRMED,
-            service=one.service if one.service in Service.values else Service.VISIT,
-            place_path=one.place_path,
-            helper_id=known[one.helper],
-            served_id=known.get(one.served),
-            asked_at=one.planned_at,
-            planned_at=one.planned_at,
-            planned_from=one.planned_from,
-            planned_until=one.planned_until,
-            began=one.began,
-            ended=one.ended,
-            recorder=strip_ref_prefix(one.recorder),
-            confirmer=strip_ref_prefix(one.confirmer),
-            arranger=strip_ref_prefix(one.arranger),
+            service=visit.service if visit.service in Service.values else Service.VISIT,
+            place_path=visit.place_path,
+            helper_id=person_ids[visit.helper],
+            served_id=person_ids.get(visit.served),
+            asked_at=visit.planned_at,
+            planned_at=visit.planned_at,
+            planned_from=visit.planned_from,
+            planned_until=visit.planned_until,
+            began=visit.began,
+            ended=visit.ended,
+            recorder=strip_ref_prefix(visit.recorder),
+            confirmer=strip_ref_prefix(visit.confirmer),
+            arranger=strip_ref_prefix(visit.arranger),
         )
-        for one in event.given
-        if one.helper in known and one.help not in there
+        for visit in event.given
+        if visit.helper in person_ids and visit.help not in stored_uuids
     )
-    if not there:
+    if not stored_uuids:
         return
-    given = {one.help: one for one in event.given if one.helper in known}
-    # a visit that was moved to the right people, or denied, and has now been confirmed
+    visits_by_uuid = {visit.help: visit for visit in event.given if visit.helper in person_ids}
+    # A help that is already stored is confirmed anew after its people were corrected or an objection was raised.
     for row in Help.objects.filter(
-        Q(state__in=[State.DROPPED, State.GIVEN]) | ~Q(objection=""), uuid__in=there & set(given)
+        Q(state__in=[State.DROPPED, State.GIVEN]) | ~Q(objection=""), uuid__in=stored_uuids & set(visits_by_uuid)
     ):
-        one = given[str(row.uuid)]
+        visit = visits_by_uuid[str(row.uuid)]
         if row.state in {State.DROPPED, State.GIVEN, State.REFUSED}:
             row.remember_participants(row.recorder, row.confirmer)
-            row.helper_id, row.served_id, row.place_path = known[one.helper], known.get(one.served), one.place_path
-            row.began, row.ended = one.began, one.ended
-            row.recorder, row.confirmer = strip_ref_prefix(one.recorder), strip_ref_prefix(one.confirmer)
+            row.helper_id, row.served_id, row.place_path = (
+                person_ids[visit.helper],
+                person_ids.get(visit.served),
+                visit.place_path,
+            )
+            row.began, row.ended = visit.began, visit.ended
+            row.recorder, row.confirmer = strip_ref_prefix(visit.recorder), strip_ref_prefix(visit.confirmer)
             row.state, row.approver, row.why, row.decided_at = State.CONFIRMED, "", "", None
         row.objection, row.objection_words, row.objected_at, row.answer = "", "", None, ""
         row.save()
@@ -113,11 +119,11 @@ def compute_earned_minutes(row: Help, policies: tuple[Policy, ...] | None = None
     """Return the minutes that a help may earn, from its plan, its real times and that day's rate; 0 if none."""
     if row.began is None or row.helper is None:
         return 0
-    rules = in_force(
+    policy = in_force(
         ledger_store.list_ledger_policies() if policies is None else policies,
         ledger_store.to_ledger_timestamp(row.began),
     )
-    minutes = (creditable(build_ledger_evidence(row), rules) or 0) if rules else 0
+    minutes = (creditable(build_ledger_evidence(row), policy) or 0) if policy else 0
     return min(minutes, row.redeemed) if row.from_card and row.redeemed else minutes
 
 
@@ -127,17 +133,17 @@ def list_help_participants(row: Help) -> set[str]:
     return people | {row.arranger, row.recorder, row.confirmer, *row.earlier.split()}
 
 
-def _require_uninvolved_approver(row: Help, by: Viewer, *more: str) -> None:
+def _require_uninvolved_approver(row: Help, by: Viewer, *also_involved: str) -> None:
     require_no_objection(row)
-    if is_participant(by, list_help_participants(row) | set(more)):
+    if is_participant(by, list_help_participants(row) | set(also_involved)):
         raise Refusal(_("您参与过这件事（安排、服务、登记或确认），要请另一位同事来审核。"))
 
 
 def _get_or_open_party_accounts(rows: Sequence[Help], by: Viewer, now: datetime) -> dict[int, int]:
     """Return the account numbers of the helpers and of the recipients who pay from their cards, by person id."""
     people = [row.helper for row in rows] + [row.served for row in rows if row.from_card]
-    found = get_or_open_accounts([person for person in people if person is not None], by=by, now=now)
-    return {key: holder.account for key, holder in found.items()}
+    holders = get_or_open_accounts([person for person in people if person is not None], by=by, now=now)
+    return {person_id: holder.account for person_id, holder in holders.items()}
 
 
 def _build_credit_command(row: Help, by: Viewer, now: datetime, accounts: dict[int, int]) -> Command:
@@ -145,13 +151,14 @@ def _build_credit_command(row: Help, by: Viewer, now: datetime, accounts: dict[i
     if row.helper is None:
         raise Refusal(_("志愿者已经要求删除资料，没有账户可以入账。"))
     _require_uninvolved_approver(row, by)
-    paid = row.from_card and row.served is not None
+    recipient_pays = row.from_card and row.served is not None
+    # "exchange" moves saved hours from the recipient to the helper; "earn" issues new ones.
     return Command(
         row.key,
-        "exchange" if paid else "earn",
-        accounts[row.served.pk] if paid and row.served else ledger_store.ISSUE,
+        "exchange" if recipient_pays else "earn",
+        accounts[row.served.pk] if recipient_pays and row.served else ledger_store.ISSUE,
         accounts[row.helper.pk],
-        max(1, row.minutes),  # with none the ledger says why there is none
+        max(1, row.minutes),  # at least 1, so that the ledger names the real cause instead of "no_minutes"
         at=ledger_store.to_ledger_timestamp(now),
         made_by=row.recorder,
         approved_by=get_ledger_identity(by),
@@ -174,21 +181,23 @@ def _apply_ledger_result(row: Help, result: Result, by: Viewer, now: datetime) -
         notices.notify_help_parties(row, notices.PAID, now)
 
 
-def approve_help(*, row: Help, by: Viewer, now: datetime, new: bool = False) -> Help:
+def approve_help(*, row: Help, by: Viewer, now: datetime, issue_new_hours: bool = False) -> Help:
     """Approve a help and credit the helper's minutes; anything suspicious is held for a second review.
 
-    The minutes come from the recipient's card where that was agreed, unless `new` is set because the
-    recipient has too few or keeps them.
+    The minutes come from the recipient's card where that was agreed, unless `issue_new_hours` is set
+    because the recipient has too few or keeps them.
     """
     with transaction.atomic():
-        row = lock_help(row, by, KEEPER_PERMISSION)
+        row = lock_help(row, by, MANAGE_HOURS_PERMISSION)
         if row.state in {State.CREDITED, State.HELD}:
             return row
         require(row.state == State.CONFIRMED, _("还没有确认，不能审核。"))
-        row.from_card = row.from_card and not new
+        row.from_card = row.from_card and not issue_new_hours
         row.minutes = compute_earned_minutes(row)
-        booking = _build_credit_command(row, by, now, _get_or_open_party_accounts([row], by, now))
-        _apply_ledger_result(row, post_commands_or_refuse([booking], now=now, again=_may_approve_late(row))[0], by, now)
+        accounts = _get_or_open_party_accounts([row], by, now)
+        command = _build_credit_command(row, by, now, accounts)
+        (result,) = post_ledger_commands([command], now=now, allow_late=_may_approve_late(row))
+        _apply_ledger_result(row, result, by, now)
         row.save()
     return row
 
@@ -199,70 +208,70 @@ def approve_help_batch(*, uuids: Sequence[UUID], by: Viewer, now: datetime) -> l
     Help that is unconfirmed or already decided is skipped.
     """
     refused: list[tuple[Help, str]] = []
-    booked: list[tuple[Help, Command]] = []
+    to_post: list[tuple[Help, Command]] = []
     with transaction.atomic():
         rows = Help.objects.select_for_update(of=("self",)).select_related("helper", "served").order_by("ended", "pk")
-        pile = list(rows.filter(uuid__in=uuids, state=State.CONFIRMED))
-        for row in pile:
-            gate.require_permission(by, KEEPER_PERMISSION, row)
-        accounts, policies = _get_or_open_party_accounts(pile, by, now), ledger_store.list_ledger_policies()
-        for row in pile:
+        confirmed = list(rows.filter(uuid__in=uuids, state=State.CONFIRMED))
+        for row in confirmed:
+            gate.require_permission(by, MANAGE_HOURS_PERMISSION, row)
+        accounts, policies = _get_or_open_party_accounts(confirmed, by, now), ledger_store.list_ledger_policies()
+        for row in confirmed:
             row.minutes = compute_earned_minutes(row, policies)
             try:
                 # The limit on late approval is lifted for a whole posting, so these are posted one by one.
                 if _may_approve_late(row):
                     approve_help(row=row, by=by, now=now)
                 else:
-                    booked.append((row, _build_credit_command(row, by, now, accounts)))
-            except Refusal as why:
-                refused.append((row, str(why)))
-        done = []
-        results = ledger_store.post_to_ledger([command for _row, command in booked], now=now) if booked else []
-        for (row, _command), result in zip(booked, results, strict=True):
+                    to_post.append((row, _build_credit_command(row, by, now, accounts)))
+            except Refusal as refusal:
+                refused.append((row, str(refusal)))
+        approved = []
+        results = ledger_store.post_to_ledger([command for _row, command in to_post], now=now) if to_post else []
+        for (row, _command), result in zip(to_post, results, strict=True):
             if isinstance(result, Refused):
                 refused.append((row, describe_ledger_refusal(result.code, result.detail)))
             else:
                 _apply_ledger_result(row, result, by, now)
-                done.append(row)
-        bulk_save_locked_rows(done, ["minutes", "why", "home_path", "state", "approver", "decided_at"])
+                approved.append(row)
+        bulk_save_locked_rows(approved, ["minutes", "why", "home_path", "state", "approver", "decided_at"])
     return refused
 
 
-def review_held_help(*, row: Help, right: bool, by: Viewer, now: datetime) -> Help:
+def review_held_help(*, row: Help, accept: bool, by: Viewer, now: datetime) -> Help:
     """Settle or void a held credit after a second review by somebody uninvolved."""
     with transaction.atomic():
-        row = lock_help(row, by, KEEPER_PERMISSION)
+        row = lock_help(row, by, MANAGE_HOURS_PERMISSION)
         if row.state != State.HELD:
             return row
         _require_uninvolved_approver(row, by, row.approver)
-        step = Command(
-            f"{row.key}:{'yes' if right else 'no'}",
-            "settle" if right else "void",
+        command = Command(
+            f"{row.key}:{'yes' if accept else 'no'}",
+            "settle" if accept else "void",
             settles=row.key,
             at=ledger_store.to_ledger_timestamp(now),
             made_by=row.recorder,
             approved_by=get_ledger_identity(by),
         )
-        post_commands_or_refuse([step], now=now)
-        row.state = State.CREDITED if right else State.REFUSED
+        post_ledger_commands([command], now=now)
+        row.state = State.CREDITED if accept else State.REFUSED
         row.decided_at = now
         row.save(update_fields=["state", "decided_at"])
-        if not right:
+        if not accept:
             notices.notify_help_parties(row, notices.REFUSED, now, why=_("看过了，不算。"))
     return row
 
 
-def reject_help(*, row: Help, why: str, by: Viewer, now: datetime) -> Help:
+def reject_help(*, row: Help, reason: str, by: Viewer, now: datetime) -> Help:
     """Reject a help, so that it earns nothing, with a reason that the helper will read."""
     with transaction.atomic():
-        row = lock_help(row, by, KEEPER_PERMISSION)
+        row = lock_help(row, by, MANAGE_HOURS_PERMISSION)
         if row.state == State.REFUSED:
             return row
         require_uninvolved_worker(by, row.helper, row.served)
         require_no_objection(row)
-        require(why.strip(), _("请填写原因，志愿者会看到。"))
+        require(reason.strip(), _("请填写原因，志愿者会看到。"))
         require(row.state in {State.GIVEN, State.CONFIRMED}, _("已经审核通过；记错了请用“更正时间”或“更正人员”。"))
-        row.state, row.why = State.REFUSED, why.strip()[:200]
+        row.state, row.why = State.REFUSED, reason.strip()[:200]
         row.approver, row.decided_at = get_ledger_identity(by), now
         row.save(update_fields=["state", "why", "approver", "decided_at"])
         notices.notify_help_parties(row, notices.REFUSED, now, why=row.why)
@@ -275,14 +284,14 @@ def _select_help_held_before(before: datetime) -> QuerySet[Help]:
 
 def expire_held_help(*, now: datetime) -> int:
     """Reject the held credits that nobody reviewed in time, and return how many."""
-    longest = (
-        max((rules.review_days for rules in ledger_store.list_ledger_policies()), default=0)
+    review_days = (
+        max((policy.review_days for policy in ledger_store.list_ledger_policies()), default=0)
         if _select_help_held_before(now).exists()
         else 0
     )
-    rows = list(_select_help_held_before(now - timedelta(days=longest))) if longest else []
+    rows = list(_select_help_held_before(now - timedelta(days=review_days))) if review_days else []
     for row in rows:
-        step = Command(
+        command = Command(
             f"{row.key}:late",
             "expire",
             settles=row.key,
@@ -291,7 +300,7 @@ def expire_held_help(*, now: datetime) -> int:
             approved_by="system",
         )
         with transaction.atomic():
-            post_commands_or_refuse([step], now=now)
+            post_ledger_commands([command], now=now)
             Help.objects.filter(pk=row.pk).update(state=State.REFUSED, why=_("没有人再去看，过期了"), decided_at=now)
             notices.notify_help_parties(row, notices.REFUSED, now, why=_("没有人再去看，过期了"))
     return len(rows)

@@ -10,7 +10,11 @@ from django.utils.translation import gettext_noop
 
 from mulin.apps.timebank import ledger_store
 from mulin.apps.timebank.actions import notices
-from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION, post_commands_or_refuse, require_uninvolved_worker
+from mulin.apps.timebank.actions.accounts import (
+    MANAGE_HOURS_PERMISSION,
+    post_ledger_commands,
+    require_uninvolved_worker,
+)
 from mulin.apps.timebank.actions.helping import lock_help, validate_help_times
 from mulin.apps.timebank.models import Help
 from mulin.apps.timebank.rules.participants import get_ledger_identity, is_participant
@@ -29,7 +33,7 @@ RECORDED = (State.GIVEN, State.CONFIRMED, State.HELD, State.CREDITED)
 def correct_help_times(*, row: Help, began: datetime, ended: datetime, by: Viewer, now: datetime) -> Help:
     """Correct a help's times; its hours are reversed in full and it must be confirmed and approved again."""
     with transaction.atomic():
-        row = lock_help(row, by, KEEPER_PERMISSION)
+        row = lock_help(row, by, MANAGE_HOURS_PERMISSION)
         validate_help_times(row, began, ended, now)
         if (row.began, row.ended) == (began, ended):
             return row
@@ -42,21 +46,25 @@ def correct_help_times(*, row: Help, began: datetime, ended: datetime, by: Viewe
     return row
 
 
-def correct_help_people(*, row: Help, helper: Person, served: Person | None, by: Viewer, now: datetime) -> Help:
+def correct_help_people(*, row: Help, helper: Person, recipient: Person | None, by: Viewer, now: datetime) -> Help:
     """Correct a help's helper or recipient; its hours are reversed and it must be confirmed and approved again."""
     with transaction.atomic():
-        row = lock_help(row, by, KEEPER_PERMISSION)
-        require_uninvolved_worker(by, helper, served)
-        require(helper != served, _("志愿者和服务对象不能是同一位。"))
-        require((row.helper, row.served) != (helper, served), _("记的就是这两位。"))
+        row = lock_help(row, by, MANAGE_HOURS_PERMISSION)
+        require_uninvolved_worker(by, helper, recipient)
+        require(helper != recipient, _("志愿者和服务对象不能是同一位。"))
+        require((row.helper, row.served) != (helper, recipient), _("记的就是这两位。"))
         _reopen_for_correction(row, by, now)
-        for was, right in ((row.helper, helper), (row.served, served)):
-            if was != right:
-                record_person_correction(what="help", was=was, right=right, path=row.place_path, by=by, now=now)
-        row.from_card = row.from_card and served is not None
-        row.helper, row.served = helper, served
+        for old_person, new_person in ((row.helper, helper), (row.served, recipient)):
+            if old_person != new_person:
+                record_person_correction(
+                    what="help", was=old_person, right=new_person, path=row.place_path, by=by, now=now
+                )
+        row.from_card = row.from_card and recipient is not None
+        row.helper, row.served = helper, recipient
         row.save()
-        publish_event(HelpMoved(str(row.uuid), str(helper.uuid), str(served.uuid) if served else "", row.recorder, now))
+        publish_event(
+            HelpMoved(str(row.uuid), str(helper.uuid), str(recipient.uuid) if recipient else "", row.recorder, now)
+        )
     return row
 
 
@@ -74,8 +82,8 @@ def _reopen_for_correction(row: Help, by: Viewer, now: datetime) -> None:
 
 def may_answer_objection(row: Help, by: Viewer) -> bool:
     """Return whether the actor may settle an objection: neither a party nor one who vouched for the record."""
-    sides = {str(one.uuid) for one in (row.helper, row.served) if one}
-    return not is_participant(by, sides | {row.recorder, row.confirmer, row.approver})
+    parties = {str(person.uuid) for person in (row.helper, row.served) if person}
+    return not is_participant(by, parties | {row.recorder, row.confirmer, row.approver})
 
 
 def require_impartial_worker(row: Help, by: Viewer) -> None:
@@ -87,22 +95,22 @@ def reverse_help_credit(row: Help, by: Viewer, now: datetime) -> None:
     """Reverse or void whatever the ledger holds for a help. The caller saves the row."""
     if row.state in {State.CREDITED, State.HELD}:
         require(not is_participant(by, {row.approver}), _("这一笔是您审核的，要请另一位同事来更正。"))
-        at, who = ledger_store.to_ledger_timestamp(now), get_ledger_identity(by)
+        at, actor = ledger_store.to_ledger_timestamp(now), get_ledger_identity(by)
         if row.state == State.HELD:
-            back = Command(f"{row.key}:no", "void", settles=row.key, at=at, made_by=row.approver, approved_by=who)
+            command = Command(f"{row.key}:no", "void", settles=row.key, at=at, made_by=row.approver, approved_by=actor)
         else:
-            key = f"{row.key}:yes" if row.why else row.key  # what was held counts from its second look on
-            back = Command(
+            key = f"{row.key}:yes" if row.why else row.key  # a held credit was posted by its review, under that key
+            command = Command(
                 f"{row.key}:back",
                 "reversal",
                 reverses=key,
                 at=at,
                 made_by=row.approver,
-                approved_by=who,
+                approved_by=actor,
                 reason="correction",
             )
-        post_commands_or_refuse([back], now=now)
-    if row.minutes:  # the ledger knows its key, even if it was refused at the second look
+        post_ledger_commands([command], now=now)
+    if row.minutes:  # the old key is used up, even if the review voided the credit, so start a new one
         row.turn, row.minutes = row.turn + 1, 0
 
 

@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import override
 
 from mulin.apps.timebank.actions import notices
-from mulin.apps.timebank.actions.helping import OPEN, call_off_help
+from mulin.apps.timebank.actions.helping import UNMATCHED_STATES, call_off_help
 from mulin.apps.timebank.models import Application, Help, Holder
 from mulin.core.events import PeopleMoved, PersonLeft, PersonStayed
 from mulin.core.gate import SYSTEM
@@ -28,7 +28,7 @@ def cancel_help_of_departed(*, now: datetime) -> int:
     Called when the departure is recorded, and by the scheduler for departures that came from an import.
     """
     gone = Q(helper__left_on__isnull=False) | Q(served__left_on__isnull=False)
-    ahead = Q(state__in=OPEN) | Q(state=State.PLANNED, planned_from__gt=now)
+    ahead = Q(state__in=UNMATCHED_STATES) | Q(state=State.PLANNED, planned_from__gt=now)
     rows = list(Help.objects.filter(gone, ahead))
     for row in rows:
         wanted = row.requested and row.served is not None and row.served.left_on is None

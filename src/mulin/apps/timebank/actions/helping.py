@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.timebank import ledger_store
 from mulin.apps.timebank.actions import notices
-from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION, require_redemption_age
+from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION, require_redemption_age
 from mulin.apps.timebank.models import Help, Service
 from mulin.apps.timebank.rules.laws import RECORD_DAYS, compute_recording_deadline
 from mulin.apps.timebank.rules.participants import get_ledger_identity, is_participant
@@ -29,22 +29,22 @@ from mulin.core.refusals import Refusal, require
 from mulin.engines.ledger import in_force
 
 State = Help.State
-MOST_OPEN = 10  # asked or offered by one person at the same time
+MAX_OPEN_PER_PERSON = 10  # unmatched requests, or unmatched offers
 MAX_HELP_DURATION = timedelta(hours=12)
-OPEN = (State.ASKED, State.OFFERED)
+UNMATCHED_STATES = (State.ASKED, State.OFFERED)
 
 
 @dataclass(frozen=True)
 class HelpPlan:
     """The arrangement of a help: helper, recipient, service and time.
 
-    Without `served` the help is for the community itself. With `from_card` the recipient pays with saved
+    Without a `recipient` the help is for the community itself. With `from_card` the recipient pays with saved
     hours. `risky` work needs the helper's `insurance` first.
     """
 
     service: str
     helper: Person
-    served: Person | None
+    recipient: Person | None
     starts: datetime
     ends: datetime
     from_card: bool = False
@@ -52,11 +52,11 @@ class HelpPlan:
     insurance: str = ""
 
 
-def lock_help(row: Help, by: Viewer, verb: str = "read") -> Help:
+def lock_help(row: Help, by: Viewer, permission: str = "read") -> Help:
     """Lock and reload a help row; raise 404 unless the actor has the permission."""
-    held = lock_row_or_404(Help, "helper", "served", pk=row.pk)
-    gate.require_permission(by, verb, held)
-    return held
+    locked = lock_row_or_404(Help, "helper", "served", pk=row.pk)
+    gate.require_permission(by, permission, locked)
+    return locked
 
 
 def require_no_objection(row: Help) -> None:
@@ -75,7 +75,7 @@ def request_or_offer_help(
     person: Person,
     service: str,
     words: str,
-    offers: bool,
+    is_offer: bool,
     by: Viewer,
     now: datetime,
     from_card: bool = False,
@@ -83,27 +83,27 @@ def request_or_offer_help(
 ) -> Help:
     """Record that somebody wants or offers help; a worker then finds a match."""
     if str(person.uuid) != by.person:
-        require_permission_at(by, KEEPER_PERMISSION, person.place_path)
+        require_permission_at(by, MANAGE_HOURS_PERMISSION, person.place_path)
     require(service in Service.values, _("请选帮什么忙。"))
     _require_current_residents(person)
-    if from_card and not offers:
+    if from_card and not is_offer:
         require_redemption_age(person, now)
-    side = "helper" if offers else "served"
+    role_field = "helper" if is_offer else "served"
     with transaction.atomic():
-        earlier = idempotency.claim_form_token(key, now=now)
-        if earlier is not None:
-            return Help.objects.get(uuid=earlier)
-        if Help.objects.filter(state__in=OPEN, **{side: person}).count() >= MOST_OPEN:
+        saved_uuid = idempotency.claim_form_token(key, now=now)
+        if saved_uuid is not None:
+            return Help.objects.get(uuid=saved_uuid)
+        if Help.objects.filter(state__in=UNMATCHED_STATES, **{role_field: person}).count() >= MAX_OPEN_PER_PERSON:
             raise Refusal(_("已经有好几件在等，社区正在找人，请等一等。"))
         row = Help.objects.create(
-            state=State.OFFERED if offers else State.ASKED,
+            state=State.OFFERED if is_offer else State.ASKED,
             service=service,
             place_path=person.place_path,
             words=collapse_whitespace(words)[:200],
             asked_at=now,
-            from_card=from_card and not offers,
-            requested=not offers,
-            **{side: person},
+            from_card=from_card and not is_offer,
+            requested=not is_offer,
+            **{role_field: person},
         )
         idempotency.store_form_token_result(key, str(row.uuid))
     return row
@@ -118,60 +118,59 @@ def describe_missing_rules(at: datetime) -> str:
 
 
 def plan_help(
-    *, said: HelpPlan, place_path: str, by: Viewer, now: datetime, row: Help | None = None, key: str = ""
+    *, plan: HelpPlan, place_path: str, by: Viewer, now: datetime, row: Help | None = None, key: str = ""
 ) -> Help:
     """Arrange a help in advance, without which it earns nothing; `row` is the request or offer it fulfils."""
-    require_permission_at(by, KEEPER_PERMISSION, place_path)
-    require(said.service in Service.values, _("请选帮什么忙。"))
-    require(said.served is None or said.served.pk != said.helper.pk, _("帮忙的和被帮的是同一个人，不能记时间。"))
-    _require_current_residents(said.helper, said.served)
-    require(said.starts < said.ends, _("结束比开始还早，请核对时间。"))
-    require(said.ends - said.starts <= MAX_HELP_DURATION, _("一次最多约 12 小时，请分几次约。"))
-    require(said.starts >= now, _("时间银行只记事先约好的：开始的时间已经过了。"))
+    require_permission_at(by, MANAGE_HOURS_PERMISSION, place_path)
+    require(plan.service in Service.values, _("请选帮什么忙。"))
+    require(plan.recipient is None or plan.recipient.pk != plan.helper.pk, _("帮忙的和被帮的是同一个人，不能记时间。"))
+    _require_current_residents(plan.helper, plan.recipient)
+    require(plan.starts < plan.ends, _("结束比开始还早，请核对时间。"))
+    require(plan.ends - plan.starts <= MAX_HELP_DURATION, _("一次最多约 12 小时，请分几次约。"))
+    require(plan.starts >= now, _("时间银行只记事先约好的：开始的时间已经过了。"))
     require(
-        not said.risky or collapse_whitespace(said.insurance),
+        not plan.risky or collapse_whitespace(plan.insurance),
         _("可能有人身危险的服务，要先给志愿者买意外险。请写上保险公司和保单号。"),
     )
-    if said.from_card and said.served:
-        require_redemption_age(said.served, said.starts)
-    without = describe_missing_rules(said.starts)
-    require(not without, without)
+    if plan.from_card and plan.recipient:
+        require_redemption_age(plan.recipient, plan.starts)
+    missing_rules_warning = describe_missing_rules(plan.starts)
+    require(not missing_rules_warning, missing_rules_warning)
     with transaction.atomic():
-        earlier = idempotency.claim_form_token(key, now=now)
-        if earlier is not None:
-            return Help.objects.get(uuid=earlier)
-        if said.served and (row is None or row.state == State.OFFERED):  # what she asked for is what is arranged now
-            asked = Help.objects.filter(state=State.ASKED, served=said.served, service=said.service)
-            row = asked.order_by("pk").first() or row
+        saved_uuid = idempotency.claim_form_token(key, now=now)
+        if saved_uuid is not None:
+            return Help.objects.get(uuid=saved_uuid)
+        # If the recipient has an open request for this service, the plan fulfils it, so that it stops waiting.
+        if plan.recipient and (row is None or row.state == State.OFFERED):
+            open_requests = Help.objects.filter(state=State.ASKED, served=plan.recipient, service=plan.service)
+            row = open_requests.order_by("pk").first() or row
         if row is not None:
-            row = lock_help(row, by, KEEPER_PERMISSION)
-            require(row.state in (*OPEN, State.PLANNED), _("这件事已经往下走了，不能再改。"))
+            row = lock_help(row, by, MANAGE_HOURS_PERMISSION)
+            require(row.state in (*UNMATCHED_STATES, State.PLANNED), _("这件事已经往下走了，不能再改。"))
             require_no_objection(row)
         else:
             row = Help(asked_at=now)
-        again = str(row.uuid) if row.state == State.PLANNED else ""
+        # When a help is rescheduled, its old time must not count as a clash with the new one.
+        rescheduled_uuid = str(row.uuid) if row.state == State.PLANNED else ""
         availability.require_helpers_available(
-            [availability.BusyPeriod(said.helper.pk, said.starts, said.ends)], instead_of=again
+            [availability.BusyPeriod(plan.helper.pk, plan.starts, plan.ends)], instead_of=rescheduled_uuid
         )
-        if said.from_card and row.redeemed:
-            longer = _("本人只兑换了 %(time)s。请约短一些，或者不用卡里的时间。") % {
+        if plan.from_card and row.redeemed:
+            too_long_message = _("本人只兑换了 %(time)s。请约短一些，或者不用卡里的时间。") % {
                 "time": format_minutes(row.redeemed)
             }
-            require(said.ends - said.starts <= timedelta(minutes=row.redeemed), longer)
-        if row.pk:  # also the promise that somebody will ring to arrange it
+            require(plan.ends - plan.starts <= timedelta(minutes=row.redeemed), too_long_message)
+        if row.pk:  # unsent notices about the request or the old plan are now out of date
             notices.withdraw_pending_notices(row, now)
-        if again:
+        if rescheduled_uuid:
             notices.notify_help_called_off(row, now, by=by)
         row.remember_participants(row.arranger)
-        row.arranger, row.risky, row.insurance = (
-            get_ledger_identity(by),
-            said.risky,
-            collapse_whitespace(said.insurance)[:120],
-        )
-        row.state, row.service = State.PLANNED, said.service
-        row.helper, row.served, row.place_path = said.helper, said.served, place_path
-        row.planned_at, row.planned_from, row.planned_until = now, said.starts, said.ends
-        row.from_card = said.from_card and said.served is not None
+        row.arranger = get_ledger_identity(by)
+        row.risky, row.insurance = plan.risky, collapse_whitespace(plan.insurance)[:120]
+        row.state, row.service = State.PLANNED, plan.service
+        row.helper, row.served, row.place_path = plan.helper, plan.recipient, place_path
+        row.planned_at, row.planned_from, row.planned_until = now, plan.starts, plan.ends
+        row.from_card = plan.from_card and plan.recipient is not None
         row.save()
         notices.notify_help_planned(row, now, by=by)
         idempotency.store_form_token_result(key, str(row.uuid))
@@ -186,59 +185,67 @@ def validate_help_times(row: Help, began: datetime, ended: datetime, now: dateti
     require(began < ended, _("结束比开始还早，请核对时间。"))
     require(ended <= now, _("还没有到结束的时间，帮完了再记。"))
     require(ended - began <= MAX_HELP_DURATION, _("一次帮忙最多记 12 小时，请核对时间。"))
-    met = (row.planned_from is None or row.planned_from < ended) and (
+    overlaps_plan = (row.planned_from is None or row.planned_from < ended) and (
         row.planned_until is None or began < row.planned_until
     )
-    require(met, _("约好的不是这个时间，请核对日期和钟点。"))
+    require(overlaps_plan, _("约好的不是这个时间，请核对日期和钟点。"))
     for person in (row.helper, row.served):
         if person is not None and person.left_on is not None and to_local_date(began) > person.left_on:
-            said = {"name": person.name, "day": format_short_date(person.left_on)}
-            raise Refusal(_("%(name)s从%(day)s起不在这里住了，那以后的帮忙不能记。请核对日子。") % said)
+            params = {"name": person.name, "day": format_short_date(person.left_on)}
+            raise Refusal(_("%(name)s从%(day)s起不在这里住了，那以后的帮忙不能记。请核对日子。") % params)
 
 
 def record_help_given(
-    *, row: Help, began: datetime, ended: datetime, by: Viewer, now: datetime, signed: bool = False, late_why: str = ""
+    *,
+    row: Help,
+    began: datetime,
+    ended: datetime,
+    by: Viewer,
+    now: datetime,
+    signed: bool = False,
+    late_reason: str = "",
 ) -> Help:
     """Record when a help was really given; `signed` means that the recipient signed the paper slip.
 
     Entering the same slip again, here or at another desk, changes nothing. After the working days that the
     law allows, only a worker can record it, and must say why it is late.
     """
-    helps = bool(by.person) and row.helper is not None and str(row.helper.uuid) == by.person
+    actor_is_helper = bool(by.person) and row.helper is not None and str(row.helper.uuid) == by.person
     with transaction.atomic():
-        row = lock_help(row, by, "read" if helps else KEEPER_PERMISSION)
+        # Helpers may record their own help; anybody else needs the staff permission.
+        row = lock_help(row, by, "read" if actor_is_helper else MANAGE_HOURS_PERMISSION)
         if row.state in {State.GIVEN, State.CONFIRMED, State.HELD, State.CREDITED}:
-            same = (row.began, row.ended) == (began, ended)
-            require(same, _("这次服务已经记过，时间不一样。记错了，要由社工更正时间。"))
+            same_times = (row.began, row.ended) == (began, ended)
+            require(same_times, _("这次服务已经记过，时间不一样。记错了，要由社工更正时间。"))
             return row
         require(row.state == State.PLANNED, _("这件事没有约好，或者已经取消。"))
         validate_help_times(row, began, ended, now)
-        own = is_participant(by, {str(one.uuid) for one in (row.helper, row.served) if one})
+        actor_is_party = is_participant(by, {str(person.uuid) for person in (row.helper, row.served) if person})
         if to_local_date(now) > compute_recording_deadline(to_local_date(ended)):
-            late = _("帮完已经过了 %(n)s 个工作日。要由社工写明为什么晚了，才能补记。") % {"n": RECORD_DAYS}
-            require(collapse_whitespace(late_why) and not own, late)
-            row.late_why = collapse_whitespace(late_why)[:200]
+            late_message = _("帮完已经过了 %(n)s 个工作日。要由社工写明为什么晚了，才能补记。") % {"n": RECORD_DAYS}
+            require(collapse_whitespace(late_reason) and not actor_is_party, late_message)
+            row.late_why = collapse_whitespace(late_reason)[:200]
         notices.withdraw_pending_notices(row, now)
         row.began, row.ended, row.recorder = began, ended, get_ledger_identity(by)
         row.state = State.GIVEN
         # A signature counts as confirmation only when somebody uninvolved has seen the slip.
-        if signed and not own and row.served is not None:
+        if signed and not actor_is_party and row.served is not None:
             row.state, row.confirmer = State.CONFIRMED, str(row.served.uuid)
         row.save()
     return row
 
 
-def confirm_help(*, row: Help, by: Viewer, now: datetime) -> Help:  # noqa: ARG001 - as every action is called
+def confirm_help(*, row: Help, by: Viewer, now: datetime) -> Help:  # noqa: ARG001 - every action takes `now`
     """Record that a help took place, confirmed by the recipient or by a worker who asked or was there."""
-    served = bool(by.person) and row.served is not None and str(row.served.uuid) == by.person
+    actor_is_recipient = bool(by.person) and row.served is not None and str(row.served.uuid) == by.person
     with transaction.atomic():
-        row = lock_help(row, by, "read" if served else KEEPER_PERMISSION)
+        row = lock_help(row, by, "read" if actor_is_recipient else MANAGE_HOURS_PERMISSION)
         if row.state in {State.CONFIRMED, State.HELD, State.CREDITED}:
             return row
         require(row.state == State.GIVEN, _("还没有人说帮完了。"))
-        helper = str(row.helper.uuid) if row.helper else ""
+        helper_uuid = str(row.helper.uuid) if row.helper else ""
         require_no_objection(row)
-        if is_participant(by, {helper, row.recorder}):
+        if is_participant(by, {helper_uuid, row.recorder}):
             raise Refusal(_("要由帮忙的人和记录的人以外的人来确认。"))
         row.state, row.confirmer = State.CONFIRMED, get_ledger_identity(by)
         row.save(update_fields=["state", "confirmer"])
@@ -254,10 +261,10 @@ def cancel_help(*, row: Help, by: Viewer, now: datetime, helper_only: bool = Fal
         row = lock_help(row, by)
         if row.state == State.DROPPED:
             return row
-        require(row.state in (*OPEN, State.PLANNED), _("已经帮完了，不能取消。"))
+        require(row.state in (*UNMATCHED_STATES, State.PLANNED), _("已经帮完了，不能取消。"))
         require_no_objection(row)
-        helps = row.helper is not None and str(row.helper.uuid) == by.person
-        call_off_help(row, still_wanted=helper_only or (helps and row.requested), by=by, now=now)
+        actor_is_helper = row.helper is not None and str(row.helper.uuid) == by.person
+        call_off_help(row, still_wanted=helper_only or (actor_is_helper and row.requested), by=by, now=now)
         if row.state == State.DROPPED:
             row.words = ""
             row.save(update_fields=["words"])

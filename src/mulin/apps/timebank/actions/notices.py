@@ -17,7 +17,7 @@ from mulin.core.notifications.date_wording import DateWordingStyle, Phrase, Slot
 from mulin.core.notifications.private_notices import PersonalNote
 from mulin.core.records.days import ZONE, to_local_date
 
-TextsBySide = tuple[str | Promise, str | Promise]  # for the one served, and for the helper
+TextsBySide = tuple[str | Promise, str | Promise]  # for the recipient and for the helper; an empty text sends nothing
 _ANSWER = gettext_lazy("%(when)s 的帮忙，社区查过了：%(why)s")
 _CORRECTED = gettext_lazy("%(when)s 的帮忙记错了，已经更正，时间照改好的重新算。")
 NOBODY = gettext_lazy("您请人帮忙的事，这次没有安排成。卡里的时间没有动。"), ""
@@ -26,7 +26,7 @@ ANSWERED = _ANSWER, _ANSWER
 CORRECTED = _CORRECTED, _CORRECTED
 REFUSED = "", gettext_lazy("%(when)s 的帮忙没有记进卡里：%(why)s")
 PAID = gettext_lazy("%(when)s 的帮忙，从您卡里付了 %(n)s 分钟。不对的话请告诉社区。"), ""
-TO_SERVED = DateWordingStyle(
+TO_RECIPIENT = DateWordingStyle(
     "help.served",
     new=Phrase("{place}约好{when}来帮您。", "{when}{place}来帮您"),
     moved=Phrase("原定{was}的帮忙改了：{place}约好{when}来帮您。", "{was}改为{when}{place}来"),
@@ -58,35 +58,39 @@ def notify_help_parties(row: Help, texts: TextsBySide, now: datetime, *, by: Vie
     """Notify a help's recipient and helper, except whichever of them is the actor."""
     at = row.planned_from or row.asked_at
     with override("zh-hans"):
-        facts = {
+        params = {
             "helper": row.helper.name if row.helper else "",
             "name": row.served.name if row.served else _("社区"),
             "when": f"{format_short_date(to_local_date(at))} {at.astimezone(ZONE):%H:%M}",
             "why": why,
             "n": row.minutes,
         }
-        sides = zip((row.served, row.helper), map(str, texts), strict=True)
+        texts_by_person = zip((row.served, row.helper), map(str, texts), strict=True)
         private_notices.queue_personal_notes(
-            [PersonalNote(who, build_notice_reference(row), text % facts) for who, text in sides if who and text],
+            [
+                PersonalNote(person, build_notice_reference(row), text % params)
+                for person, text in texts_by_person
+                if person and text
+            ],
             by=by,
             now=now,
         )
 
 
-def _announce_help(row: Help, now: datetime, by: Viewer, *, on: bool, why: str = "") -> None:
-    """Tell both sides that a help is arranged or, if `on` is false, cancelled."""
+def _announce_help(row: Help, now: datetime, by: Viewer, *, arranged: bool, why: str = "") -> None:
+    """Tell both sides that a help is arranged or, if `arranged` is false, cancelled."""
     if row.planned_from is None or row.helper is None:
         return
     with override("zh-hans"):
         service = row.get_service_display()
     notices = []
-    for person, style, other in ((row.served, TO_SERVED, row.helper), (row.helper, TO_HELPER, row.served)):
+    for person, style, other in ((row.served, TO_RECIPIENT, row.helper), (row.helper, TO_HELPER, row.served)):
         if person:
             slot = Slot(row.planned_from, row.planned_until, other.name if other else "社区")
             change = (
                 DateChange("help", None, slot)
-                if on
-                else DateChange("help", slot, None, why if style is TO_SERVED else "")
+                if arranged
+                else DateChange("help", slot, None, why if style is TO_RECIPIENT else "")
             )
             notices.append(
                 DateChangeNotice(
@@ -100,12 +104,12 @@ def _announce_help(row: Help, now: datetime, by: Viewer, *, on: bool, why: str =
 
 def notify_help_planned(row: Help, now: datetime, *, by: Viewer = SYSTEM) -> None:
     """Tell both sides of a help who comes and when."""
-    _announce_help(row, now, by, on=True)
+    _announce_help(row, now, by, arranged=True)
 
 
 def notify_help_called_off(row: Help, now: datetime, *, by: Viewer = SYSTEM, still_wanted: bool = False) -> None:
     """Tell both sides that a help is cancelled; if it is rearranged before they hear, they get only the change."""
-    _announce_help(row, now, by, on=False, why="约的人来不了了，社区再给您找人" if still_wanted else "")
+    _announce_help(row, now, by, arranged=False, why="约的人来不了了，社区再给您找人" if still_wanted else "")
 
 
 def notify_application_decided(row: Application, now: datetime) -> None:

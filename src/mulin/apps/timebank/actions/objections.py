@@ -8,7 +8,7 @@ from django.db import transaction
 from django.utils.translation import gettext as _
 
 from mulin.apps.timebank.actions import notices
-from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
+from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
 from mulin.apps.timebank.actions.corrections import RECORDED, require_impartial_worker, reverse_help_credit
 from mulin.apps.timebank.actions.helping import lock_help
 from mulin.apps.timebank.models import Help
@@ -31,7 +31,7 @@ def object_to_help(*, row: Help, objection: str, by: Viewer, now: datetime, word
     """Record a recipient's objection, even after signing or crediting; the help is blocked until answered."""
     served = row.served is not None and str(row.served.uuid) == by.person
     with transaction.atomic():
-        row = lock_help(row, by, "read" if served else KEEPER_PERMISSION)
+        row = lock_help(row, by, "read" if served else MANAGE_HOURS_PERMISSION)
         if row.objected_at is not None:
             return row
         require(can_object_to_help(row, now), _("还没有人说帮完了。"))
@@ -52,7 +52,7 @@ def answer_help_objection(*, row: Help, counts: bool, why: str, by: Viewer, now:
     community looks for another helper.
     """
     with transaction.atomic():
-        row = lock_help(row, by, KEEPER_PERMISSION)
+        row = lock_help(row, by, MANAGE_HOURS_PERMISSION)
         require(row.objected_at, _("这件事已经有人办完了。"))
         require_impartial_worker(row, by)
         require(collapse_whitespace(why), _("请写一句查下来是怎么回事，两边都会看到。"))

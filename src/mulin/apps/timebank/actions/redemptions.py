@@ -9,7 +9,7 @@ from django.db.models import Sum
 from django.utils.translation import gettext as _
 
 from mulin.apps.timebank.actions import helping
-from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION, require_redemption_age, require_still_resident
+from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION, require_redemption_age, require_still_resident
 from mulin.apps.timebank.models import Account, Help, Holder, Service
 from mulin.apps.timebank.rules.refusal_text import describe_ledger_refusal, format_minutes
 from mulin.core import gate
@@ -55,7 +55,7 @@ def redeem_hours(
     *, holder: Holder, minutes: int, by: Viewer, now: datetime, service: str = "", words: str = "", key: str = ""
 ) -> Help:
     """Request help to be paid with at most this many minutes; if nobody helps, they stay on the card."""
-    gate.require_permission(by, KEEPER_PERMISSION, holder)
+    gate.require_permission(by, MANAGE_HOURS_PERMISSION, holder)
     with transaction.atomic():
         earlier = idempotency.claim_form_token(key, now=now)
         if earlier is not None:
@@ -63,7 +63,7 @@ def redeem_hours(
         person = Holder.objects.select_for_update().get(pk=holder.pk).person
         require_spendable_minutes(person, minutes, now)
         row = helping.request_or_offer_help(
-            person=person, service=service or Service.VISIT, words=words, offers=False, from_card=True, by=by, now=now
+            person=person, service=service or Service.VISIT, words=words, is_offer=False, from_card=True, by=by, now=now
         )
         row.redeemed = minutes
         row.save(update_fields=["redeemed"])

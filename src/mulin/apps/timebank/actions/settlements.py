@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 
 from mulin import canon
 from mulin.apps.timebank import ledger_store
-from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION, post_commands_or_refuse
+from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION, post_ledger_commands
 from mulin.apps.timebank.models import Account, Clearing, Signature
 from mulin.apps.timebank.queries import community_balances
 from mulin.apps.timebank.rules.participants import get_ledger_identity, is_participant, strip_ref_prefix
@@ -28,12 +28,12 @@ PARTNER_ACCOUNTS_ABOVE = 10  # accounts 1 to 4 are those every ledger begins wit
 def may_manage_all_hours(viewer: Viewer) -> bool:
     """Return whether the viewer manages the time bank of the whole sub-district."""
     place = find_subdistrict()
-    return place is not None and viewer.can(KEEPER_PERMISSION, place.path)
+    return place is not None and viewer.can(MANAGE_HOURS_PERMISSION, place.path)
 
 
 def list_signing_paths(viewer: Viewer) -> set[str]:
     """Return the places where the viewer's own role manages hours; the sub-district signs for no community."""
-    return {grant.path for grant in viewer.grants if grant.verb == KEEPER_PERMISSION}
+    return {grant.path for grant in viewer.grants if grant.verb == MANAGE_HOURS_PERMISSION}
 
 
 def _require_subdistrict_keeper(by: Viewer) -> None:
@@ -116,7 +116,7 @@ def post_settlement(*, row: Clearing, by: Viewer, now: datetime) -> Clearing:
                     key, "clear", *sides, abs(minutes), at=at, made_by=row.drawn_by, approved_by=get_ledger_identity(by)
                 )
             )
-        post_commands_or_refuse(commands, now=now)
+        post_ledger_commands(commands, now=now)
         row.agreed_by, row.agreed_at = get_ledger_identity(by), now
         row.save(update_fields=["agreed_by", "agreed_at"])
     return row

@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import override
 
 from mulin.apps.timebank.actions import helping, notices
-from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION, require_still_resident
+from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION, require_still_resident
 from mulin.apps.timebank.models import Help, Skill
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -32,7 +32,7 @@ def publish_skill(
 ) -> None:
     """Publish a resident's skill; `agreed` is the consent, given directly or to the worker who read it out."""
     if str(person.uuid) != by.person:
-        require_permission_at(by, KEEPER_PERMISSION, person.place_path)
+        require_permission_at(by, MANAGE_HOURS_PERMISSION, person.place_path)
     require_still_resident(person)
     require(agreed, _("本人同意了才能登出来。"))
     require(not needs_guardian_consent(person, now=now), _("未满十四周岁的，不公开登出来。"))
@@ -59,12 +59,12 @@ def request_skill(*, skill: Skill, person: Person, words: str, by: Viewer, now: 
     with transaction.atomic():
         asked = Help.objects.filter(state=Help.State.ASKED, served=person, helper=skill.person, service=skill.service)
         if str(person.uuid) != by.person:
-            require_permission_at(by, KEEPER_PERMISSION, person.place_path)
+            require_permission_at(by, MANAGE_HOURS_PERMISSION, person.place_path)
         if earlier := asked.first():
             return earlier
         said = words or skill.words
         row = helping.request_or_offer_help(
-            person=person, service=skill.service, words=said, offers=False, by=by, now=now, key=key
+            person=person, service=skill.service, words=said, is_offer=False, by=by, now=now, key=key
         )
         if row.helper_id is None and row.state == Help.State.ASKED:
             row.helper = skill.person
@@ -80,12 +80,12 @@ def request_skill(*, skill: Skill, person: Person, words: str, by: Viewer, now: 
 def volunteer_for_service(*, person: Person, service: str, path: str, by: Viewer, now: datetime) -> Help:
     """Answer a call for help with an offer, which goes to the workers of the community at `path`."""
     if str(person.uuid) != by.person:
-        require_permission_at(by, KEEPER_PERMISSION, person.place_path)
+        require_permission_at(by, MANAGE_HOURS_PERMISSION, person.place_path)
     with transaction.atomic():
         offers = Help.objects.filter(state=Help.State.OFFERED, helper=person, service=service)
         if earlier := offers.filter(place_path__startswith=path).first():
             return earlier
-        row = helping.request_or_offer_help(person=person, service=service, words="", offers=True, by=by, now=now)
+        row = helping.request_or_offer_help(person=person, service=service, words="", is_offer=True, by=by, now=now)
         if not row.place_path.startswith(path):
             row.place_path = path
             row.save(update_fields=["place_path"])

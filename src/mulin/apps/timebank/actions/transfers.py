@@ -12,8 +12,8 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.timebank import ledger_store
 from mulin.apps.timebank.actions.accounts import (
-    KEEPER_PERMISSION,
-    post_commands_or_refuse,
+    MANAGE_HOURS_PERMISSION,
+    post_ledger_commands,
     require_still_resident,
     require_uninvolved_worker,
 )
@@ -30,7 +30,7 @@ __all__ = ["donate_to_pool", "redeem_hours", "repay_debt", "reverse_posting"]
 
 def _require_owner_or_worker(holder: Holder, by: Viewer) -> None:
     """Raise 404 unless the actor owns the account or is a worker of its place."""
-    if str(holder.person.uuid) != by.person and not by.can(KEEPER_PERMISSION, holder.place_path):
+    if str(holder.person.uuid) != by.person and not by.can(MANAGE_HOURS_PERMISSION, holder.place_path):
         raise Http404
 
 
@@ -49,7 +49,7 @@ def donate_to_pool(*, holder: Holder, minutes: int, by: Viewer, now: datetime, k
         made_by=get_ledger_identity(by),
     )
     with transaction.atomic():
-        post_commands_or_refuse([move], now=now)
+        post_ledger_commands([move], now=now)
         require_redemptions_covered(holder)
 
 
@@ -58,7 +58,7 @@ def reverse_posting(*, holder: Holder, number: int, by: Viewer, now: datetime) -
     row = Posting.objects.filter(
         Q(src=holder.account) | Q(dst=holder.account), pk=number, kind__in=REVERSIBLE_KINDS
     ).first()
-    if row is None or not by.can(KEEPER_PERMISSION, holder.place_path):
+    if row is None or not by.can(MANAGE_HOURS_PERMISSION, holder.place_path):
         raise Http404
     require_uninvolved_worker(by, *(one.person for one in Holder.objects.filter(account__in=[row.src, row.dst])))
     if is_participant(by, {row.approved_by or row.made_by}):
@@ -72,7 +72,7 @@ def reverse_posting(*, holder: Holder, number: int, by: Viewer, now: datetime) -
         approved_by=get_ledger_identity(by),
         reason="correction",
     )
-    post_commands_or_refuse([back], now=now)
+    post_ledger_commands([back], now=now)
 
 
 def repay_debt(*, holder: Holder, by: Viewer, now: datetime) -> int:
@@ -84,7 +84,7 @@ def repay_debt(*, holder: Holder, by: Viewer, now: datetime) -> int:
         minutes = min(card.owed, card.posted - card.held_out)
         require(minutes > 0, _("没有可以还的。"))
         at, who = ledger_store.to_ledger_timestamp(now), get_ledger_identity(by)
-        post_commands_or_refuse(
+        post_ledger_commands(
             [Command(str(uuid.uuid4()), "repay", holder.account, ledger_store.DEBT, minutes, at=at, made_by=who)],
             now=now,
         )

@@ -18,7 +18,7 @@ from django.utils.translation import gettext_lazy, gettext_noop
 
 from mulin.apps.timebank import paper
 from mulin.apps.timebank.actions import accounts, applications, certificates, redemptions, transfers
-from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
+from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
 from mulin.apps.timebank.desk.labels import CARD_STATES, CARD_USE_LABELS, build_state_cell, with_staff_labels
 from mulin.apps.timebank.forms.card_uses import CARD_USES, SELF_SERVICE_USES, CardUseForm, LostCardForm, ReversalForm
 from mulin.apps.timebank.models import Account, Application, Holder, Proof
@@ -86,7 +86,7 @@ def _build_card_listing(viewer: Viewer, view: str, found: list[Person]) -> Listi
         filters=[
             SearchFilter(_("姓名、首字母、门牌、电话或卡号"), apply=lambda rows, _text: rows.filter(person__in=found)),
             ChoiceFilter("status", _("状态"), [(code, label) for code, (label, _style) in CARD_STATES.items()]),
-            build_community_filter(viewer, KEEPER_PERMISSION),
+            build_community_filter(viewer, MANAGE_HOURS_PERMISSION),
         ],
         columns=[
             Column(_("持卡人"), build_name_cell, sort="person__name"),
@@ -104,7 +104,7 @@ def _build_card_listing(viewer: Viewer, view: str, found: list[Person]) -> Listi
     )
 
 
-@declare_page_access(verb=KEEPER_PERMISSION)
+@declare_page_access(verb=MANAGE_HOURS_PERMISSION)
 def list_cards(request: Request) -> HttpResponse:
     """List the time-bank cards; a search matching one resident redirects there, even if there is no card yet."""
     viewer, text = request.viewer, request.GET.get("q", "")[:120]
@@ -126,7 +126,7 @@ def list_cards(request: Request) -> HttpResponse:
 
 def _get_resident_or_404(viewer: Viewer, uuid: UUID) -> Person:
     person = gate.get_visible_or_404(Person.objects.select_related("place"), viewer, "read", uuid=uuid)
-    if not viewer.can(KEEPER_PERMISSION, person.place_path):
+    if not viewer.can(MANAGE_HOURS_PERMISSION, person.place_path):
         raise Http404
     return person
 
@@ -254,7 +254,7 @@ def _list_card_links(person: Person, state: Account) -> list[Link]:
     ]
 
 
-@declare_page_access(verb=KEEPER_PERMISSION, post=True)
+@declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def show_card_account(request: Request, uuid: UUID) -> HttpResponse:
     """Show a resident's time-bank card with its balance, lines and actions; the access is logged."""
     person = _get_resident_or_404(request.viewer, uuid)
@@ -320,7 +320,7 @@ def _submit_card_use(what: str, person: Person, by: Viewer, form: CardUseForm) -
     return card
 
 
-@declare_page_access(verb=KEEPER_PERMISSION, post=True)
+@declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def use_card_for_holder(request: Request, uuid: UUID, what: str) -> HttpResponse:
     """Serve the staff form for one use of a resident's card, with only the fields that use needs."""
     person = _get_resident_or_404(request.viewer, uuid)
@@ -349,7 +349,7 @@ def _get_holder_or_404(viewer: Viewer, uuid: UUID) -> Holder:
     )
 
 
-@declare_page_access(verb=KEEPER_PERMISSION)
+@declare_page_access(verb=MANAGE_HOURS_PERMISSION)
 def download_holder_statement(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a holder's statement in large print, to take home."""
     viewer, now = request.viewer, timezone.now()
@@ -357,7 +357,7 @@ def download_holder_statement(request: Request, uuid: UUID) -> HttpResponse:
     return paper.render_card_statement(holder, now=now)
 
 
-@declare_page_access(verb=KEEPER_PERMISSION)
+@declare_page_access(verb=MANAGE_HOURS_PERMISSION)
 def download_savings_card(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a time-bank card, to be cut out and carried."""
     return paper.render_savings_card(request, _get_holder_or_404(request.viewer, uuid))

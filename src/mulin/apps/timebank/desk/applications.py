@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
 from mulin.apps.timebank.actions import applications
-from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION, get_account_balance
+from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION, get_account_balance
 from mulin.apps.timebank.desk.labels import APPLICATION_STATES, CARD_USE_LABELS, build_state_cell, with_staff_labels
 from mulin.apps.timebank.forms.helps import DeclineApplicationForm
 from mulin.apps.timebank.models import Application, Holder
@@ -47,7 +47,7 @@ from mulin.core.workbench import (
 State = Application.State
 
 
-@declare_page_access(verb=KEEPER_PERMISSION)
+@declare_page_access(verb=MANAGE_HOURS_PERMISSION)
 def list_card_applications(request: Request) -> HttpResponse:
     """List the pending card applications, oldest first, or the decided ones, latest first."""
     viewer, every = (
@@ -67,7 +67,7 @@ def list_card_applications(request: Request) -> HttpResponse:
         filters=[
             SearchFilter(_("持卡人"), ["person__name"]),
             ChoiceFilter("kind", _("类别"), [(kind, CARD_USE_LABELS[kind]) for kind in Application.Kind.values]),
-            build_community_filter(viewer, KEEPER_PERMISSION),
+            build_community_filter(viewer, MANAGE_HOURS_PERMISSION),
             DateFilter(_("申请日期"), "asked_at__date"),
         ],
         columns=[
@@ -106,7 +106,7 @@ def _list_application_history(row: Application) -> list[TimelineItem]:
     return items
 
 
-@declare_page_access(verb=KEEPER_PERMISSION, post=True)
+@declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def show_card_application(request: Request, uuid: UUID) -> HttpResponse:
     """Show a card application with the card's balance; whoever entered it cannot decide it."""
     viewer, now, listed = request.viewer, timezone.now(), reverse("timebank:applications")

@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop, ngettext
 
 from mulin.apps.timebank.actions import claims, helping
-from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
+from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
 from mulin.apps.timebank.desk.labels import HELP_STATES, build_help_state_cell, build_timebank_link, with_staff_labels
 from mulin.apps.timebank.forms.helps import HelpTimesForm, PlanHelpForm
 from mulin.apps.timebank.models import Help, Service
@@ -84,7 +84,7 @@ def _build_bulk_approval_action(request: Request, ticked: list[Help]) -> Action:
     return Action(_("批量审核通过"), approve_selected_help, note=note, success="")
 
 
-@declare_page_access(verb=KEEPER_PERMISSION, post=True)
+@declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def list_help_records(request: Request) -> HttpResponse:
     """List the time bank's help records in one state, by default those awaiting approval."""
     viewer, asked = request.viewer, request.GET.get("state", "")
@@ -105,7 +105,7 @@ def list_help_records(request: Request) -> HttpResponse:
         filters=[
             SearchFilter(_("志愿者或服务对象"), ["helper__name", "served__name"]),
             ChoiceFilter("service", _("服务内容"), Service.choices),
-            build_community_filter(viewer, KEEPER_PERMISSION),
+            build_community_filter(viewer, MANAGE_HOURS_PERMISSION),
             DateFilter(_("服务日期"), "planned_from__date"),
         ],
         columns=[
@@ -147,7 +147,7 @@ def _find_open_help(request: Request) -> Help | None:
     return rows.filter(uuid=uuid, state__in=[State.ASKED, State.OFFERED, State.PLANNED]).first() if uuid else None
 
 
-@declare_page_access(verb=KEEPER_PERMISSION, post=True)
+@declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def arrange_help(request: Request) -> HttpResponse:
     """Let staff arrange a help in advance; the `for` parameter names the request or offer that it fulfils."""
     viewer, row = request.viewer, _find_open_help(request)
@@ -166,17 +166,17 @@ def arrange_help(request: Request) -> HttpResponse:
     def save_help_plan(form: PlanHelpForm) -> str:
         data = form.cleaned_data
         helper = row.helper if row and row.helper else resolve_person_field(form, "helper", viewer)
-        served = (
+        recipient = (
             row.served
             if row and row.served
             else resolve_person_field(form, "served", viewer)
             if data["served"]
             else None
         )
-        said = helping.HelpPlan(
+        plan = helping.HelpPlan(
             data["service"],
             helper,
-            served,
+            recipient,
             *form.get_start_and_end(),
             data["from_card"],
             data["risky"],
@@ -184,12 +184,12 @@ def arrange_help(request: Request) -> HttpResponse:
         )
         # Help for the community itself has no recipient, so it belongs to the worker's own place.
         path = (
-            served.place_path
-            if served
-            else next(grant.path for grant in viewer.grants if grant.verb == KEEPER_PERMISSION)
+            recipient.place_path
+            if recipient
+            else next(grant.path for grant in viewer.grants if grant.verb == MANAGE_HOURS_PERMISSION)
         )
-        made = helping.plan_help(said=said, place_path=path, row=row, by=viewer, now=timezone.now(), key=data["key"])
-        return reverse("timebank:help", args=[made.uuid])
+        planned = helping.plan_help(plan=plan, place_path=path, row=row, by=viewer, now=timezone.now(), key=data["key"])
+        return reverse("timebank:help", args=[planned.uuid])
 
     action = Action(
         _("安排服务"),

@@ -17,7 +17,7 @@ from django.utils.translation import gettext_lazy, pgettext
 
 from mulin.apps.timebank import paper
 from mulin.apps.timebank.actions import claims, corrections, helping, objections
-from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
+from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
 from mulin.apps.timebank.desk.help_list import format_help_parties
 from mulin.apps.timebank.desk.labels import HELP_STATES, build_help_state_cell, build_timebank_link, with_staff_labels
 from mulin.apps.timebank.forms.helps import (
@@ -43,6 +43,7 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_action, serve_record
 
 State = Help.State
+# The key of the action that comes next in each state; the keys are posted as `do`.
 NEXT_STEPS: dict[str, str] = {
     State.PLANNED: "given",
     State.GIVEN: "confirm",
@@ -63,27 +64,30 @@ STEPS_DONE: dict[str, int] = {
 
 def _list_help_timeline(row: Help) -> list[TimelineItem]:
     refs = (row.arranger, row.recorder, row.confirmer, row.approver, row.answered_by)
-    who = {
+    names = {
         ref.removeprefix("login:"): name
         for ref, name in actor_names.get_public_actor_names(f"login:{ref}" for ref in refs).items()
     }
-    who |= {str(person.uuid): person.name for person in (row.helper, row.served) if person}
+    names |= {str(person.uuid): person.name for person in (row.helper, row.served) if person}
     items = []
     if row.asked_at != row.planned_at:
         items.append(TimelineItem(row.asked_at, _("登记需求") if row.requested else _("志愿报名"), icon="inbox"))
     if row.planned_at:
         items.append(
             TimelineItem(
-                row.planned_at, pgettext("history", "安排服务"), who.get(row.arranger, ""), icon="calendar-days"
+                row.planned_at, pgettext("history", "安排服务"), names.get(row.arranger, ""), icon="calendar-days"
             )
         )
     if row.ended:
-        items.append(TimelineItem(row.ended, _("服务结束"), who.get(row.recorder, ""), row.late_why, icon="hand-heart"))
+        items.append(
+            TimelineItem(row.ended, _("服务结束"), names.get(row.recorder, ""), row.late_why, icon="hand-heart")
+        )
     if row.confirmer:  # the moments of confirmation and answer are not kept
-        items.append(TimelineItem(None, _("对方确认"), who.get(row.confirmer, "")))
+        items.append(TimelineItem(None, _("对方确认"), names.get(row.confirmer, "")))
     if row.decided_at:
-        title, why = HELP_STATES[row.state][0], "" if row.why.isascii() else row.why  # a code says why it was held
-        items.append(TimelineItem(row.decided_at, title, who.get(row.approver, ""), why, icon="list-checks"))
+        title = HELP_STATES[row.state][0]
+        reason = "" if row.why.isascii() else row.why  # ASCII is the ledger's review code, not a text for readers
+        items.append(TimelineItem(row.decided_at, title, names.get(row.approver, ""), reason, icon="list-checks"))
     if row.objection:
         items.append(
             TimelineItem(
@@ -97,7 +101,9 @@ def _list_help_timeline(row: Help) -> list[TimelineItem]:
         )
     if row.answer:
         items.append(
-            TimelineItem(None, pgettext("history", "处理异议"), who.get(row.answered_by, ""), row.answer, icon="scale")
+            TimelineItem(
+                None, pgettext("history", "处理异议"), names.get(row.answered_by, ""), row.answer, icon="scale"
+            )
         )
     return items[::-1]
 
@@ -116,25 +122,26 @@ def _is_barred_from_next_step(row: Help, viewer: Viewer) -> bool:
 
 
 def _build_step_actions(request: Request, row: Help, now: datetime) -> dict[str, Action]:
-    how: dict[str, Any] = {"row": row, "by": request.viewer, "now": now}
+    action_kwargs: dict[str, Any] = {"row": row, "by": request.viewer, "now": now}
+    # An empty state offers no step: an objection blocks everybody, an earlier part in the help blocks this viewer.
     state = "" if row.objected_at else row.state
-    mine = "" if _is_barred_from_next_step(row, request.viewer) else state
-    late = row.planned_from and to_local_date(now) > compute_recording_deadline(to_local_date(row.planned_from))
-    credited = _("时长记入志愿者的储蓄卡，此后只能更正。")
+    state_for_viewer = "" if _is_barred_from_next_step(row, request.viewer) else state
+    is_late = row.planned_from and to_local_date(now) > compute_recording_deadline(to_local_date(row.planned_from))
+    credit_note = _("时长记入志愿者的储蓄卡，此后只能更正。")
 
     def record_times(form: HelpSlipForm) -> None:
         (began, ended), data = form.get_start_and_end(), form.cleaned_data
         helping.record_help_given(
-            began=began, ended=ended, signed=data["signed"], late_why=data.get("late_why", ""), **how
+            began=began, ended=ended, signed=data["signed"], late_reason=data.get("late_why", ""), **action_kwargs
         )
         messages.success(
             request, _("已保存。") if row.state == State.PLANNED else _("这张服务单已登记过，没有重复记录。")
         )
 
-    def approve_and_flash_result(*, new: bool) -> None:
+    def approve_and_flash_result(*, issue_new_hours: bool) -> None:
         if row.state in {State.CREDITED, State.HELD}:
             messages.success(request, _("已审核过，没有重复入账。"))
-        elif claims.approve_help(new=new, **how).state == State.HELD:
+        elif claims.approve_help(issue_new_hours=issue_new_hours, **action_kwargs).state == State.HELD:
             messages.success(request, _("已审核，需要另一位同事复核。"))
         else:
             messages.success(request, _("审核通过，时长已入账。"))
@@ -143,7 +150,7 @@ def _build_step_actions(request: Request, row: Help, now: datetime) -> dict[str,
         "given": Action(
             _("登记时长"),
             record_times,
-            with_staff_labels(partial((LateHelpSlipForm if late else HelpSlipForm).for_help, row)),
+            with_staff_labels(partial((LateHelpSlipForm if is_late else HelpSlipForm).for_help, row)),
             offered=state == State.PLANNED,
             success="",
             icon="clock",
@@ -151,44 +158,44 @@ def _build_step_actions(request: Request, row: Help, now: datetime) -> dict[str,
         ),
         "confirm": Action(
             _("确认服务属实"),
-            lambda _form: helping.confirm_help(**how),
-            offered=mine == State.GIVEN,
+            lambda _form: helping.confirm_help(**action_kwargs),
+            offered=state_for_viewer == State.GIVEN,
             icon="check",
             note=_("请先向服务对象核实。确认以后，由另一位同事审核。"),
         ),
         "approve": Action(
             _("审核通过"),
-            lambda _form: approve_and_flash_result(new=False),
-            offered=mine == State.CONFIRMED,
-            note=credited,
+            lambda _form: approve_and_flash_result(issue_new_hours=False),
+            offered=state_for_viewer == State.CONFIRMED,
+            note=credit_note,
             success="",
             icon="check",
         ),
         "new": Action(
             _("审核通过，不扣服务对象时长"),
-            lambda _form: approve_and_flash_result(new=True),
-            offered=mine == State.CONFIRMED and row.from_card and row.served is not None,
-            note=credited,
+            lambda _form: approve_and_flash_result(issue_new_hours=True),
+            offered=state_for_viewer == State.CONFIRMED and row.from_card and row.served is not None,
+            note=credit_note,
             success="",
             icon="check",
         ),
         "right": Action(
             _("复核通过"),
-            lambda _form: claims.review_held_help(right=True, **how),
-            offered=mine == State.HELD,
-            note=credited,
+            lambda _form: claims.review_held_help(accept=True, **action_kwargs),
+            offered=state_for_viewer == State.HELD,
+            note=credit_note,
             icon="check",
         ),
         "wrong": Action(
             _("复核不通过"),
-            lambda _form: claims.review_held_help(right=False, **how),
-            offered=mine == State.HELD,
+            lambda _form: claims.review_held_help(accept=False, **action_kwargs),
+            offered=state_for_viewer == State.HELD,
             icon="circle-x",
             note=_("这次服务不记时长，志愿者会收到通知。"),
         ),
         "refuse": Action(
             _("审核不通过"),
-            lambda form: claims.reject_help(**form.cleaned_data, **how),
+            lambda form: claims.reject_help(reason=form.cleaned_data["why"], **action_kwargs),
             with_staff_labels(RejectHelpForm),
             offered=state in {State.GIVEN, State.CONFIRMED},
             icon="circle-x",
@@ -196,15 +203,15 @@ def _build_step_actions(request: Request, row: Help, now: datetime) -> dict[str,
         ),
         "another": Action(
             _("更换志愿者"),
-            lambda _form: helping.cancel_help(helper_only=True, **how),
+            lambda _form: helping.cancel_help(helper_only=True, **action_kwargs),
             offered=state == State.PLANNED and row.served is not None,
             icon="users-round",
             note=_("双方会收到通知，这条需求回到待安排。"),
         ),
         "drop": Action(
             _("取消服务"),
-            lambda _form: helping.cancel_help(**how),
-            offered=state in {*helping.OPEN, State.PLANNED},
+            lambda _form: helping.cancel_help(**action_kwargs),
+            offered=state in {*helping.UNMATCHED_STATES, State.PLANNED},
             icon="x",
             note=_("当事人会收到通知。取消以后不能恢复。"),
         ),
@@ -212,23 +219,25 @@ def _build_step_actions(request: Request, row: Help, now: datetime) -> dict[str,
 
 
 def _build_correction_actions(viewer: Viewer, row: Help, now: datetime) -> dict[str, Action]:
-    how: dict[str, Any] = {"row": row, "by": viewer, "now": now}
-    recorded, group = row.state in corrections.RECORDED, _("异议与更正")
+    action_kwargs: dict[str, Any] = {"row": row, "by": viewer, "now": now}
+    is_recorded, group = row.state in corrections.RECORDED, _("异议与更正")
     names = {side: getattr(getattr(row, side), "name", "") for side in ("helper", "served")}
 
     def correct_times(form: HelpTimesForm) -> None:
         began, ended = form.get_start_and_end()
-        corrections.correct_help_times(began=began, ended=ended, **how)
+        corrections.correct_help_times(began=began, ended=ended, **action_kwargs)
 
     def correct_people(form: HelpPeopleForm) -> None:
-        served = resolve_person_field(form, "served", viewer) if form.cleaned_data["served"] else None
-        corrections.correct_help_people(helper=resolve_person_field(form, "helper", viewer), served=served, **how)
+        recipient = resolve_person_field(form, "served", viewer) if form.cleaned_data["served"] else None
+        corrections.correct_help_people(
+            helper=resolve_person_field(form, "helper", viewer), recipient=recipient, **action_kwargs
+        )
 
     return {
         "answer": Action(
             _("处理异议"),
             lambda form: objections.answer_help_objection(
-                counts=form.cleaned_data["counts"] == "yes", why=form.cleaned_data["answer"], **how
+                counts=form.cleaned_data["counts"] == "yes", why=form.cleaned_data["answer"], **action_kwargs
             ),
             with_staff_labels(ObjectionAnswerForm),
             offered=row.objected_at is not None and corrections.may_answer_objection(row, viewer),
@@ -238,7 +247,7 @@ def _build_correction_actions(viewer: Viewer, row: Help, now: datetime) -> dict[
         ),
         "object": Action(
             _("登记异议"),
-            lambda form: objections.object_to_help(**form.cleaned_data, **how),
+            lambda form: objections.object_to_help(**form.cleaned_data, **action_kwargs),
             with_staff_labels(ObjectionForm),
             offered=row.objected_at is None and objections.can_object_to_help(row, now),
             icon="triangle-alert",
@@ -249,7 +258,7 @@ def _build_correction_actions(viewer: Viewer, row: Help, now: datetime) -> dict[
             _("更正时间"),
             correct_times,
             with_staff_labels(partial(HelpTimesForm.for_help, row)),
-            offered=recorded,
+            offered=is_recorded,
             icon="pencil-line",
             group=group,
             note=_("已入账的时长整笔冲回，更正以后重新确认、重新审核。"),
@@ -258,7 +267,7 @@ def _build_correction_actions(viewer: Viewer, row: Help, now: datetime) -> dict[
             _("更正人员"),
             correct_people,
             with_staff_labels(partial(HelpPeopleForm, initial=names)),
-            offered=recorded,
+            offered=is_recorded,
             icon="user-round",
             group=group,
             note=_("已入账的时长整笔冲回，更正以后重新确认、重新审核。公开台账记下更正过一次，不写姓名。"),
@@ -267,11 +276,14 @@ def _build_correction_actions(viewer: Viewer, row: Help, now: datetime) -> dict[
 
 
 def _build_help_context(row: Help, viewer: Viewer) -> dict[str, Any]:
-    done = STEPS_DONE.get(row.state)
+    steps_done = STEPS_DONE.get(row.state)
     steps = (
         []
-        if done is None
-        else [(name, "", "done" if at < done else "now" if at == done else "next") for at, name in enumerate(STEPS)]
+        if steps_done is None
+        else [
+            (name, "", "done" if index < steps_done else "now" if index == steps_done else "next")
+            for index, name in enumerate(STEPS)
+        ]
     )
     return {
         "row": row,
@@ -286,7 +298,7 @@ def _build_help_context(row: Help, viewer: Viewer) -> dict[str, Any]:
     }
 
 
-@declare_page_access(verb=KEEPER_PERMISSION, post=True)
+@declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def show_help_record(request: Request, uuid: UUID) -> HttpResponse:
     """Show one help to staff; the slip's QR code leads here, and a task's `?do=next` opens the next step."""
     viewer, now = request.viewer, timezone.now()
@@ -301,24 +313,25 @@ def show_help_record(request: Request, uuid: UUID) -> HttpResponse:
         context=partial(_build_help_context, row, viewer),
     )
     actions = _build_step_actions(request, row, now) | _build_correction_actions(viewer, row, now)
-    step = "answer" if row.objected_at else NEXT_STEPS.get(row.state, "")
+    action_key = "answer" if row.objected_at else NEXT_STEPS.get(row.state, "")
     if request.method != "POST" and request.GET.get("do") == "next":
         return (
-            serve_action(request, record, actions[step], step)
-            if step and actions[step].offered
+            serve_action(request, record, actions[action_key], action_key)
+            if action_key and actions[action_key].offered
             else redirect(record.url)
         )
-    plan, links = f"{reverse('timebank:plan')}?for={uuid}", []
+    plan_url = f"{reverse('timebank:plan')}?for={uuid}"
+    links = []
     if row.state == State.PLANNED and not row.objected_at:
         links += [
             Link(_("打印服务单"), reverse("timebank:slip_pdf", args=[uuid]), "printer"),
-            Link(_("改期"), plan, "calendar-days"),
+            Link(_("改期"), plan_url, "calendar-days"),
         ]
-    next_step = Link(_("安排服务"), plan, "calendar-days") if row.state in helping.OPEN else step
+    next_step = Link(_("安排服务"), plan_url, "calendar-days") if row.state in helping.UNMATCHED_STATES else action_key
     return serve_record(request, record, actions, next_step=next_step, links=links)
 
 
-@declare_page_access(verb=KEEPER_PERMISSION)
+@declare_page_access(verb=MANAGE_HOURS_PERMISSION)
 def download_help_slip(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of the slip that a helper takes along; its QR code identifies the help, so it counts once."""
     viewer = request.viewer

@@ -33,7 +33,7 @@ def manage_rule_sets(request: Request) -> HttpResponse:
     record = Record(
         title=_("时间银行的规则"),
         url=request.path,
-        parent=build_timebank_link() if request.viewer.can_somewhere(accounts.KEEPER_PERMISSION) else None,
+        parent=build_timebank_link() if request.viewer.can_somewhere(accounts.MANAGE_HOURS_PERMISSION) else None,
         template="timebank/rules.html",
         facts="timebank/packs.html",
         default_post="choose",

@@ -19,7 +19,7 @@ from django.utils.translation import gettext_lazy, pgettext
 
 from mulin.apps.timebank import group_paper
 from mulin.apps.timebank.actions import settlements
-from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
+from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
 from mulin.apps.timebank.models import Clearing, Signature
 from mulin.apps.timebank.queries import community_balances
 from mulin.apps.timebank.rules.participants import is_participant
@@ -76,7 +76,7 @@ def _build_settlement_state_cell(row: Clearing) -> Cell:
     )
 
 
-@declare_page_access(verb=KEEPER_PERMISSION, post=True)
+@declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def list_settlements(request: Request) -> HttpResponse:
     """List the settlements, with the hours that each community gave and received."""
     viewer, every = request.viewer, community_balances.compute_community_balances()
@@ -89,7 +89,7 @@ def list_settlements(request: Request) -> HttpResponse:
     owing = [
         (titles[who], titles[to], minutes)
         for who, to, minutes in community_balances.compute_debts_from_balances({one.path: one.open for one in every})
-        if viewer.can(KEEPER_PERMISSION, who) or viewer.can(KEEPER_PERMISSION, to)
+        if viewer.can(MANAGE_HOURS_PERMISSION, who) or viewer.can(MANAGE_HOURS_PERMISSION, to)
     ]
     draw = Action(
         _("生成结算单"),
@@ -134,7 +134,7 @@ def list_settlements(request: Request) -> HttpResponse:
         "table": [
             (one.title, format_minutes(one.gave), format_minutes(one.got), format_minutes(one.settled))
             for one in every
-            if (one.gave or one.got or one.settled) and viewer.can(KEEPER_PERMISSION, one.path)
+            if (one.gave or one.got or one.settled) and viewer.can(MANAGE_HOURS_PERMISSION, one.path)
         ],
         "owing": owing,
     }
@@ -235,13 +235,13 @@ def _serve_settlement(request: Request, uuid: UUID) -> HttpResponse:
     )
 
 
-@declare_page_access(verb=KEEPER_PERMISSION, post=True)
+@declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def show_settlement(request: Request, uuid: UUID) -> HttpResponse:
     """Show a settlement between communities, with its signatures."""
     return _serve_settlement(request, uuid)
 
 
-@declare_page_access(verb=KEEPER_PERMISSION)
+@declare_page_access(verb=MANAGE_HOURS_PERMISSION)
 def download_settlement(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a settlement, for the communities to sign."""
     return group_paper.render_settlement(get_object_or_404(_select_visible_settlements(request.viewer), uuid=uuid))

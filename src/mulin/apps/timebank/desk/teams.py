@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
 from mulin.apps.timebank import group_paper
-from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
+from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
 from mulin.apps.timebank.forms.administration import TeamMemberForm
 from mulin.apps.timebank.queries import totals
 from mulin.apps.timebank.rules.refusal_text import format_minutes
@@ -35,11 +35,11 @@ from mulin.core.workbench import Action, BulkAction, Cell, Column, Export, Link,
 
 
 def _select_volunteer_teams(viewer: Viewer) -> QuerySet[Group]:
-    rows = Group.objects.filter(viewer.build_scope_filter(KEEPER_PERMISSION), kind=GroupKind.TEAM, ended_on=None)
+    rows = Group.objects.filter(viewer.build_scope_filter(MANAGE_HOURS_PERMISSION), kind=GroupKind.TEAM, ended_on=None)
     return rows.select_related("place").order_by("place_path", "name", "pk")
 
 
-@declare_page_access(verb=KEEPER_PERMISSION)
+@declare_page_access(verb=MANAGE_HOURS_PERMISSION)
 def list_volunteer_teams(request: Request) -> HttpResponse:
     """List the volunteer teams with this year's totals; the totals cannot be sorted, to avoid a ranking."""
     viewer, year = request.viewer, to_local_date(timezone.now()).year
@@ -50,7 +50,7 @@ def list_volunteer_teams(request: Request) -> HttpResponse:
         prepare=partial(totals.compute_team_totals, year),
         filters=[
             SearchFilter(_("名称"), ["name", "name_en"], storable=True),
-            build_community_filter(viewer, KEEPER_PERMISSION),
+            build_community_filter(viewer, MANAGE_HOURS_PERMISSION),
         ],
         columns=[
             Column(
@@ -68,7 +68,7 @@ def list_volunteer_teams(request: Request) -> HttpResponse:
     return serve_list(request, listing, "timebank/list.html", {"section": "teams"})
 
 
-@declare_page_access(verb=KEEPER_PERMISSION, post=True)
+@declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def list_team_members(request: Request, uuid: UUID) -> HttpResponse:
     """List a volunteer team's members; individual hours appear only on their own cards."""
     viewer, now = request.viewer, timezone.now()
@@ -124,7 +124,7 @@ def list_team_members(request: Request, uuid: UUID) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@declare_page_access(verb=KEEPER_PERMISSION)
+@declare_page_access(verb=MANAGE_HOURS_PERMISSION)
 def download_team_roster(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a volunteer team's roster, to take along and write on."""
     viewer, today = request.viewer, to_local_date(timezone.now())

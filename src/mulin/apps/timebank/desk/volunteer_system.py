@@ -10,7 +10,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
-from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
+from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
 from mulin.apps.timebank.actions.volunteer_system import mark_hours_reported
 from mulin.apps.timebank.forms.administration import MarkReportedForm
 from mulin.apps.timebank.models import Help
@@ -24,7 +24,7 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Cell, Column, Export, Listing, serve_list
 
 
-@declare_page_access(verb=KEEPER_PERMISSION, post=True)
+@declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def list_unreported_hours(request: Request) -> HttpResponse:
     """List the unreported hours for export; there are no filters, because all are marked as reported at once."""
     now = timezone.now()

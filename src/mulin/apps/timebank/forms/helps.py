@@ -42,18 +42,18 @@ class HelpTimesForm(forms.Form):
     @classmethod
     def for_help(cls, row: Help, data: QueryDict | None = None, _files: object = None) -> Self:
         """Build the form with a help's actual times as initial values, or else its planned times."""
-        first, last = row.began or row.planned_from, row.ended or row.planned_until
-        if first is None or last is None:
+        starts, ends = row.began or row.planned_from, row.ended or row.planned_until
+        if starts is None or ends is None:
             return cls(data)
-        begin, end = first.astimezone(ZONE), last.astimezone(ZONE)
-        return cls(data, initial={"day": begin.date(), "starts": begin.time(), "ends": end.time()})
+        local_start, local_end = starts.astimezone(ZONE), ends.astimezone(ZONE)
+        return cls(data, initial={"day": local_start.date(), "starts": local_start.time(), "ends": local_end.time()})
 
     def get_start_and_end(self) -> tuple[datetime, datetime]:
         """Return the start and end datetimes; 20:00 to 06:00 ends next morning, but 10:00 to 09:00 is a typo."""
         data = self.cleaned_data
-        first, last = (datetime.combine(data["day"], data[name], tzinfo=ZONE) for name in ("starts", "ends"))
-        morning = last + timedelta(days=1)
-        return first, morning if last < first and morning - first <= MAX_HELP_DURATION else last
+        starts, ends = (datetime.combine(data["day"], data[name], tzinfo=ZONE) for name in ("starts", "ends"))
+        ends_next_day = ends + timedelta(days=1)
+        return starts, ends_next_day if ends < starts and ends_next_day - starts <= MAX_HELP_DURATION else ends
 
 
 class LateHelpTimesForm(HelpTimesForm):

@@ -87,8 +87,9 @@ class Help(models.Model):
     service = models.CharField(max_length=12, choices=Service.choices)
     place_path = models.CharField(max_length=120, db_index=True)
     helper = models.ForeignKey("people.Person", on_delete=models.SET_NULL, null=True, related_name="+")
+    # The recipient; empty when the help is for the community itself.
     served = models.ForeignKey("people.Person", on_delete=models.SET_NULL, null=True, related_name="+")
-    words = models.CharField(max_length=200, blank=True)
+    words = models.CharField(max_length=200, blank=True)  # the note written with the request or offer
     asked_at = models.DateTimeField()
     planned_at = models.DateTimeField(null=True)
     planned_from = models.DateTimeField(null=True)
@@ -100,21 +101,22 @@ class Help(models.Model):
     approver = models.CharField(max_length=60, blank=True)
     decided_at = models.DateTimeField(null=True)
     minutes = models.PositiveIntegerField(default=0)
+    # Why it was rejected, or the ledger's code for why it was held for review ("circle" or "burst").
     why = models.CharField(max_length=200, blank=True)
-    turn = models.PositiveSmallIntegerField(default=1)
+    turn = models.PositiveSmallIntegerField(default=1)  # raised when a credit is corrected; see `key`
     from_card = models.BooleanField(default=False)
     home_path = models.CharField(max_length=120, blank=True)
     arranger = models.CharField(max_length=60, blank=True)
     earlier = models.TextField(blank=True)
-    requested = models.BooleanField(default=False)  # she asked for it: it is still wanted when the helper drops out
-    redeemed = models.PositiveIntegerField(default=0)  # the most minutes of her own that she offered for it
+    requested = models.BooleanField(default=False)  # the recipient asked, so it reopens if the helper drops out
+    redeemed = models.PositiveIntegerField(default=0)  # the most saved minutes the recipient agreed to pay
     insurance = models.CharField(max_length=120, blank=True)
     risky = models.BooleanField(default=False)
-    late_why = models.CharField(max_length=200, blank=True)
+    late_why = models.CharField(max_length=200, blank=True)  # why it was recorded after the legal deadline
     objection = models.CharField(max_length=10, choices=Objection.choices, blank=True)
     objection_words = models.CharField(max_length=200, blank=True)
     objected_at = models.DateTimeField(null=True, db_index=True)  # empty again once it is answered
-    answer = models.CharField(max_length=200, blank=True)
+    answer = models.CharField(max_length=200, blank=True)  # the reply to the objection
     answered_by = models.CharField(max_length=60, blank=True)
     reported = models.PositiveIntegerField(default=0)  # the minutes entered in the national volunteer system
 
@@ -122,7 +124,7 @@ class Help(models.Model):
         indexes = [models.Index(fields=["state", "place_path"], name="help_state")]
 
     @property
-    def stands(self) -> str:
+    def status_label(self) -> str:
         """Return the label of the help's state, or of its open objection."""
         return str(_("被帮的人说不对，正在查") if self.objected_at else self.get_state_display())
 

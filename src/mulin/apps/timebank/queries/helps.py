@@ -13,8 +13,8 @@ from mulin.core.gate import Viewer
 from mulin.core.people.availability import BusyPeriod
 
 State = Help.State
-# what the desk looks at, the most urgent first
-DISPUTED = "disputed"  # a pile, but no state: help keeps its state while an objection is looked into
+DISPUTED = "disputed"  # a queue, not a state: a help keeps its state while an objection is looked into
+# The queues of the staff list, the most urgent first.
 WORK_QUEUES = (DISPUTED, State.CONFIRMED, State.HELD, State.GIVEN, State.ASKED, State.OFFERED, State.PLANNED)
 CREDITED_MINUTES = Case(When(state=State.CREDITED, then=F("minutes")), default=0, output_field=IntegerField())
 
@@ -33,9 +33,9 @@ def count_help_by_queue(viewer: Viewer) -> dict[str, int]:
     rows = gate.filter_visible(Help.objects.all(), viewer, "desk").filter(
         Q(state__in=WORK_QUEUES) | Q(objected_at__isnull=False)
     )
-    pile = Case(When(objected_at=None, then=F("state")), default=Value(DISPUTED))
-    found = dict(rows.annotate(pile=pile).order_by().values_list("pile").annotate(n=Count("pk")))
-    return {state: found.get(state, 0) for state in WORK_QUEUES}
+    queue = Case(When(objected_at=None, then=F("state")), default=Value(DISPUTED))
+    counts = dict(rows.annotate(queue=queue).order_by().values_list("queue").annotate(n=Count("pk")))
+    return {state: counts.get(state, 0) for state in WORK_QUEUES}
 
 
 def select_unreported_help(viewer: Viewer, before: datetime) -> QuerySet[Help]:
@@ -76,5 +76,5 @@ def parse_year(text: str, today: date) -> int:
     >>> parse_year("2025", date(2026, 1, 1)), parse_year("x", date(2026, 1, 1))
     (2025, 2026)
     """
-    asked = int(text) if text.isascii() and text.isdecimal() and len(text) == 4 else today.year
-    return min(max(asked, 2000), today.year)
+    year = int(text) if text.isascii() and text.isdecimal() and len(text) == 4 else today.year
+    return min(max(year, 2000), today.year)

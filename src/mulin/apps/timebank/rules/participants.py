@@ -19,6 +19,7 @@ def get_ledger_identity(viewer: Viewer) -> str:
     return viewer.person or strip_ref_prefix(viewer.ref)
 
 
-def is_participant(viewer: Viewer, parts: set[str]) -> bool:
+def is_participant(viewer: Viewer, participant_refs: set[str]) -> bool:
     """Return whether the viewer is among these references, as a person or as a login."""
-    return bool({viewer.person, strip_ref_prefix(viewer.ref)} - {""} & {strip_ref_prefix(ref) for ref in parts if ref})
+    viewer_refs = {viewer.person, strip_ref_prefix(viewer.ref)} - {""}
+    return bool(viewer_refs & {strip_ref_prefix(ref) for ref in participant_refs if ref})

@@ -44,9 +44,9 @@ def show_own_card(request: Request) -> HttpResponse:
     form = HelpRequestForm(request.POST or None)
     if form.is_valid():
         data = form.cleaned_data
-        offers = data.pop("side") == "offer"
+        is_offer = data.pop("side") == "offer"
         with refusal_as_form_error(form):
-            helping.request_or_offer_help(person=person, offers=offers, by=viewer, now=now, **data)
+            helping.request_or_offer_help(person=person, is_offer=is_offer, by=viewer, now=now, **data)
             messages.success(request, _("记下了。社工找到合适的邻居，就来跟您约时间。"))
             return redirect("timebank:mine")
     holder = Holder.objects.filter(person=person).first()

@@ -13,7 +13,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.timebank.actions import skills
-from mulin.apps.timebank.actions.accounts import KEEPER_PERMISSION
+from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
 from mulin.apps.timebank.forms.skills import SkillOfferForm, SkillRequestForm
 from mulin.apps.timebank.models import Service, Skill
 from mulin.apps.timebank.queries.open_requests import list_unmet_requests
@@ -31,7 +31,7 @@ ROWS = 20
 
 def _build_skill_form(request: Request, kind: type[SkillOfferForm | SkillRequestForm]) -> Form | None:
     """Build a skill form for a resident or a worker; return None for anybody else."""
-    worker = request.viewer.can_somewhere(KEEPER_PERMISSION)
+    worker = request.viewer.can_somewhere(MANAGE_HOURS_PERMISSION)
     if worker or request.viewer.person:
         return kind(request.POST or None, worker=worker)
     if request.method == "POST":
