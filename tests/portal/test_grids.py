@@ -216,6 +216,18 @@ def test_residents_see_her_and_can_ask_her_to_ring(town: Town) -> None:
     assert [one.name for one in contacts.select_community_contacts("BG/GH/")] == ["老陈"]
 
 
+def test_a_worker_with_two_grids_has_each_grids_requests_kept_apart(town: Town) -> None:
+    now, lu, jiang = timezone.now(), town.roll["lu"], town.roll["jiang"]
+    Grid.objects.filter(pk=town.first.pk).update(worker=get_viewer("worker-gh").ref, phone="000-0000-0022")
+    asked = []
+    for grid, person in ((town.first, lu), (town.second, jiang)):
+        contact = contacts.get_contact_or_404(grid.uuid, person, SYSTEM)
+        assert (contact.name, contact.phone) == ("白小雨", "000-0000-0022")
+        asked.append(create_contact_request(contact=contact, person=person, by=SYSTEM, now=now).contact)
+        assert [until for _one, until in contacts.list_contacts_with_deadlines(person)] == [now + timedelta(days=1)]
+    assert [one.set_by for one in asked] == [f"grid:{town.first.uuid}", f"grid:{town.second.uuid}"]
+
+
 def test_a_grids_places_are_worded_without_doors(town: Town) -> None:
     compound = town.roll.buildings["1"].parent
     buildings = [

@@ -74,6 +74,7 @@ def _store_grid_contact(worker: Contact) -> Contact:
 
     The row is stored as ended, because the grid itself says who its current worker is.
     """
+    # `set_by` names the grid, which never changes its community, so a worker with two grids gets two rows.
     known = {"set_by": worker.set_by, "name": worker.name, "phone": worker.phone, "role": worker.role}
     at = {"place": worker.place, "place_path": worker.place_path}
     days = {"starts_on": worker.starts_on, "ends_on": worker.starts_on}
