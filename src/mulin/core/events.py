@@ -43,7 +43,7 @@ class MatterPromised:
 
 @dataclass(frozen=True)
 class CommitmentDelivered:
-    """Event: one commitment of a matter was delivered; if a meeting resolved it, its uuid is the duty's."""
+    """Event: a unit fulfilled one commitment on a matter; one imposed by a meeting has that duty's uuid."""
 
     number: str
     commitment: str
@@ -176,7 +176,7 @@ class RemarkNoted:
 
 @dataclass(frozen=True)
 class RemarkHeard:
-    """Event in reply to `RemarkNoted`, with the remark's register number and the uuid of its sealed text."""
+    """Event: a meeting remark was registered as a report; carries its number and its sealed text's uuid."""
 
     act: str
     number: str
@@ -186,7 +186,7 @@ class RemarkHeard:
 
 @dataclass(frozen=True)
 class ResolutionInForce:
-    """Event: a resolution's duty on a matter became binding; `duty` and `unit` (a group) are uuids."""
+    """Event: a duty that a resolution gave a unit on a matter became binding; `duty` and `unit` are uuids."""
 
     number: str
     duty: str
@@ -229,7 +229,7 @@ class ResolutionTookEffect:
 
 @dataclass(frozen=True)
 class CommitmentAppraised:
-    """Event: a `person` (uuid) evaluated a matter's result at a meeting, recorded by staff of the units `groups`."""
+    """Event: a person evaluated a matter's result at a meeting; `groups` are the units of the recording staff."""
 
     meeting: str
     number: str
@@ -245,7 +245,7 @@ class CommitmentAppraised:
 
 @dataclass(frozen=True)
 class PledgeMade:
-    """Event: a candidate with a dated pledge took office; `pledge` and `group` are uuids, `holder` is public."""
+    """Event: a candidate with a dated election pledge took office; names the pledge, group and public holder."""
 
     election: str
     pledge: str
@@ -259,7 +259,7 @@ class PledgeMade:
 
 @dataclass(frozen=True)
 class PledgeTaken:
-    """Event in reply to `PledgeMade`, with the register number of the matter opened for the pledge."""
+    """Event: a matter was opened to track an elected candidate's pledge; carries its register number."""
 
     pledge: str
     number: str
@@ -268,7 +268,7 @@ class PledgeTaken:
 
 @dataclass(frozen=True)
 class HelpGiven:
-    """One completed act of planned help, as listed in `HelpConfirmed`.
+    """One completed session of planned neighbourly help, as listed in the event `HelpConfirmed`.
 
     `help` is a uuid, `service` a key of the rates; helper, served, recorder and confirmer are uuids of persons.
     """
@@ -290,7 +290,7 @@ class HelpGiven:
 
 @dataclass(frozen=True)
 class HelpConfirmed:
-    """Event: acts of help were confirmed, each by a person who is neither its helper nor its recorder."""
+    """Event: sessions of help were confirmed, each by somebody other than its helper and its recorder."""
 
     given: tuple[HelpGiven, ...]
     at: datetime
@@ -316,7 +316,7 @@ class VisitMoved:
 
 @dataclass(frozen=True)
 class HelpMoved:
-    """Event: a help's people or `times` were corrected on its hours page, by `recorder` and `by`."""
+    """Event: a help session's people or times were corrected on its hours page, by `recorder` and `by`."""
 
     help: str
     helper: str
@@ -338,7 +338,7 @@ class HelpReviewed:
 
 @dataclass(frozen=True)
 class BringingWanted:
-    """Event: books await delivery from a lending station to a person's home, or `back`; no title is named."""
+    """Event: library books await delivery to a person's home, or back to the station; no title is named."""
 
     person: str
     station: str
@@ -357,7 +357,7 @@ class BringingCalledOff:
 
 @dataclass(frozen=True)
 class PersonLeft:
-    """Event: a person moved away or died, so the person's arrangements end."""
+    """Event: a person moved away or died, so the person's appointments and services end."""
 
     person: str
     at: datetime
@@ -365,7 +365,7 @@ class PersonLeft:
 
 @dataclass(frozen=True)
 class PersonStayed:
-    """Event: a person's departure, recorded at `left_at`, was a mistake, so the person's arrangements resume."""
+    """Event: a departure recorded at `left_at` was a mistake, so the person's appointments and services resume."""
 
     person: str
     left_at: datetime

@@ -83,7 +83,7 @@ class Policy(Protocol):
     """The protocol of a model's access policy."""
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
-        """Filter a queryset to the rows that the viewer may see for the purpose."""
+        """Filter a queryset to the rows that the viewer may see for a purpose such as listing or exporting."""
         ...
 
     def may(self, viewer: Viewer, verb: str, row: Any) -> bool:

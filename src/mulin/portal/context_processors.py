@@ -140,7 +140,7 @@ def _render_nav_bar(template: str, found: tuple[NavLink | MenuSection, ...], pho
 
 
 def _get_workplace_name(viewer: Viewer) -> str:
-    """Return the name of a worker's place: that of the first grant with a place, else the sub-district."""
+    """Return a worker's workplace name: the place of the first role granted for one, else the sub-district."""
     path = next((grant.path for grant in viewer.grants if grant.path), "")
     known: SiteContact | None = shared_cache.get(f"{DUTY_KEY}.{path}")
     if known is None:

@@ -122,7 +122,7 @@ def _format_value_cells(one: IndicatorDefinition, cell: IndicatorCell, *, told: 
 
 
 def _list_monthly_rows(book: IndicatorHistory, one: IndicatorDefinition, place: str) -> Iterator[list[str]]:
-    """Yield an indicator's rows by month, marking years without a survey and changes of method."""
+    """Yield an indicator's table rows by month, noting years without a survey and changes in how it is counted."""
     year, version = book.month.year, one.version
     for count, told in book.list_monthly_counts(one, place):
         if one.shape is Aggregation.ASKED:
@@ -235,7 +235,7 @@ def list_indicator_cases(request: Request, key: str) -> HttpResponse:
 
 
 def _build_poster_blocks(eight: list[IndicatorSection]) -> Iterator[Block]:
-    """Yield the poster's blocks; notes common to the four outcomes appear once, so the print stays large."""
+    """Yield the indicator poster's blocks; the four outcome figures share their notes, to keep the print large."""
     counted = [(part.lead, part.caveats) for part in eight if part.key in DISTANCES]
     yield Points(
         [
@@ -321,7 +321,7 @@ def _build_quotable_figure(one: IndicatorDefinition) -> figures.QuotableFigure:
 
 
 def register_indicators() -> None:
-    """Offer the indicators to the newspaper and to quoting texts; the apps have defined them by now."""
+    """Register the indicators, which the apps have defined by now, for the newspaper and for citing in texts."""
     compute.register_indicator_job()
     news.register("distances", _build_yearly_indicator_story)
     for one in indicator_definitions.list_indicators_in_force(date.max):

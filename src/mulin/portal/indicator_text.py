@@ -54,7 +54,7 @@ class IndicatorText:
 
     @cached_property
     def count(self) -> IndicatorCount | None:
-        """Return the indicator's current stored count."""
+        """Return the indicator's current stored figures for all places, or None."""
         return self.book.find_current_count(self.one)
 
     @cached_property
@@ -64,7 +64,7 @@ class IndicatorText:
 
     @cached_property
     def cell(self) -> IndicatorCell | None:
-        """Return the place's sums, or None if there is nothing to count or they are withheld."""
+        """Return the indicator's totals for the place, or None if there is nothing to count or they are withheld."""
         return self.count[self.place] if self.count and self.count[self.place].n and not self.withheld else None
 
     @property
@@ -107,7 +107,7 @@ class IndicatorText:
 
     @property
     def caveats(self) -> list[IndicatorText]:
-        """List the other indicators that qualify this one and have something to report."""
+        """List the other indicators that must be read beside this one and have something to report."""
         others = (
             IndicatorText(self.book, one, self.place)
             for one in indicator_definitions.list_caveat_indicators(self.one, self.book.month)
@@ -137,7 +137,7 @@ class IndicatorText:
 
     @property
     def ground(self) -> str:
-        """Return the context always shown with a figure: base, non-responses, period, error and last year."""
+        """Return the notes always shown with a figure: sample size, non-responses, period, error and last year."""
         return join_sentences([self.of, self.silent, self.days, self.doubt, self.before or self._no_earlier])
 
     @property
@@ -204,7 +204,7 @@ class IndicatorText:
 
 @dataclass(frozen=True)
 class IndicatorSection:
-    """One distance or outcome, with its lead indicator and its other indicators."""
+    """One theme of the indicator report, with its lead indicator and its other indicators."""
 
     key: str
     title: Text
@@ -218,7 +218,7 @@ class IndicatorSection:
 
 
 def list_indicator_sections(book: IndicatorHistory, place: str) -> list[IndicatorSection]:
-    """List the sections for the distances and outcomes that at least one app measures."""
+    """List the indicator report's sections, one for each theme that at least one app measures."""
     found, every = [], indicator_definitions.list_indicators_in_force(book.month)
     for key, title in (DISTANCES | OUTCOMES).items():
         those = sorted((one for one in every if one.heading == key), key=lambda one: not one.lead)

@@ -60,7 +60,7 @@ PEOPLE: dict[str, tuple[str | Promise, frozenset[str]]] = {
 
 @dataclass
 class MeetingStatistics:
-    """One place's meeting figures; matters are held by number, so that none counts twice."""
+    """One place's meeting statistics; matters are stored by register number, so that none counts twice."""
 
     held: int = 0
     people: dict[str, int] = field(default_factory=lambda: dict.fromkeys(PEOPLE, 0))
@@ -120,7 +120,7 @@ def _list_discussed_numbers(meetings: QuerySet[Meeting]) -> Iterable[tuple[str, 
 
 
 def _list_matter_outcomes(meetings: QuerySet[Meeting]) -> Iterator[tuple[str, str, str]]:
-    """Yield a place, figure name and matter number for each figure in which a discussed matter counts."""
+    """Yield (place, statistic, matter number) for each meeting statistic that a discussed matter counts in."""
     taken = list(_list_discussed_numbers(meetings))
     rows = Matter.objects.filter(thread__number__in={number for _path, number, _decided in taken})
     stands = {

@@ -37,7 +37,7 @@ from mulin.engines import typeset
 
 
 def build_yearly_summary(person: Person, today: date, year: int | None = None) -> dict[str, Any]:
-    """Collect a person's activity in a year, by default this one, for which offices and pairs are as of today."""
+    """Collect a person's activity in a year; for this year (the default), offices and care pairs are today's."""
     year = year or today.year
     first, last = start_of_day(date(year, 1, 1)), end_of_day(date(year, 12, 31))
     since, until = (today, today) if year == today.year else (date(year, 1, 1), date(year, 12, 31))

@@ -43,7 +43,7 @@ PAGE_SIZE = 20
 
 
 class OfficeForm(forms.Form):
-    """Form for an office's holder, title and term."""
+    """Form for recording who holds an office in an organisation, with the title and the term."""
 
     who = forms.CharField(label=gettext_lazy("姓名、门牌或卡号"), max_length=120)
     outsider = forms.BooleanField(label=gettext_lazy("不在居民名册里，只记名字"), required=False)

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True)
 class OfflineEquivalent:
-    """The counter page and paper form that replace one online action.
+    """The offline alternative to one online action: the staff's service-desk page and the paper form.
 
     `paper` is the form's name under `/paper/`, `printed` the URL name that prints it. A page that serves
     both the resident and the worker who writes for the resident is its own counter.

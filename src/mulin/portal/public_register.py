@@ -80,7 +80,7 @@ def show_public_register(request: Request) -> HttpResponse:
 
 @declare_page_access(everybody=True)
 def check_printed_code(request: Request) -> HttpResponse:
-    """Check a printed daily code against the register as it is now."""
+    """Verify the daily check code printed on a notice against the public register as it is now."""
     form = CheckCodeForm(request.GET or None)
     found = None
     if request.GET and form.is_valid():

@@ -40,7 +40,7 @@ def is_carried_file_field(name: str) -> bool:
 
 
 def pack_uploads_for_resend(request: HttpRequest) -> PackedUploads:
-    """Encode the uploads that fit into one request's fields, each field whole or not at all, the smallest first."""
+    """Encode uploads as hidden form fields while they fit one request: smallest first, each field all or none."""
     packed = PackedUploads(kept={RECORDING} if request.POST.get(KEPT_RECORDING) else set())
     typed = sum(len(str(value).encode()) for _name, values in request.POST.lists() for value in values)
     room = settings.DATA_UPLOAD_MAX_MEMORY_SIZE - SPARE - typed
@@ -91,10 +91,10 @@ def restore_carried_uploads(request: HttpRequest) -> None:
 
 
 class UnsentFilesMiddleware(MiddlewareMixin):
-    """Middleware that turns carried files back into uploads; it follows the CSRF check, which reads the form."""
+    """Middleware that restores uploads from hidden fields; it follows the CSRF check, which reads the form."""
 
     def process_view(self, request: HttpRequest, view: Callable[..., Any], *_arguments: Any) -> None:
-        """Restore carried files, except on machine endpoints, which may read the body themselves."""
+        """Restore uploads from hidden fields, except on endpoints for programs, which may read the body themselves."""
         admission = getattr(view, "admission", None)
         if request.method == "POST" and admission and not admission.program:
             restore_carried_uploads(request)

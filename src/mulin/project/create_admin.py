@@ -28,7 +28,7 @@ def add_steward_parser(commands: Any) -> None:
 
 
 def run_steward_command(args: argparse.Namespace) -> int:
-    """Print an administrator's one-time password; return 0 on success and 2 on refusal."""
+    """Create or reset an administrator and print the one-time password; return 0, or 2 on refusal."""
     prepare()
     from django.conf import settings  # noqa: PLC0415
     from django.utils import timezone  # noqa: PLC0415

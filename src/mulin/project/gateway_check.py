@@ -27,7 +27,7 @@ def add_send_test_parser(commands: Any) -> None:
 
 
 def build_test_message(to: str, form: str, now: datetime) -> Message:
-    """Build a test notification of the given form that nobody can mistake for a real one."""
+    """Build a test notification of the given template kind that nobody can mistake for a real one."""
     from django.conf import settings  # noqa: PLC0415
 
     from mulin.core.notifications.message import build_text_message  # noqa: PLC0415

@@ -33,7 +33,7 @@ log = logging.getLogger(__name__)
 
 
 def run_minute_tick(now: datetime) -> None:
-    """Apply all changes that are due by the clock: deadlines, reminders, seals, cleanup and nightly jobs."""
+    """Apply all changes due by the clock: deadlines, reminders, register sealing, cleanup and nightly jobs."""
     with servers.hold_cross_server_lock(servers.TICK):
         _apply_due_changes(now)
 

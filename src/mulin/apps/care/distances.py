@@ -40,13 +40,13 @@ UNPAIRED_LINKS = (IndicatorLink(_("看还没有人帮的人家"), "care:desk", C
 
 
 def _match_current_at(at: datetime) -> Q:
-    """Return a filter for rows that had not ended, of residents who had not left, at a given moment."""
+    """Return a filter for care rows that had not ended, of residents who had not left, at a given moment."""
     day = to_local_date(at)
     return (Q(ended_at=None) | Q(ended_at__gte=at)) & (Q(person__left_on=None) | Q(person__left_on__gte=day))
 
 
 def _select_pairs_at_period_end(span: MonthRange) -> QuerySet[Pair]:
-    """Return the pairs that were active at a period's end, without stand-ins, who add no household."""
+    """Return the care pairs active at a period's end, except substitutes' pairs, which add no household."""
     return Pair.objects.filter(_match_current_at(span.end), began_at__lt=span.end, covers=None).order_by("pk")
 
 
@@ -116,7 +116,7 @@ def _measure_walking_times(span: MonthRange) -> Iterator[Observation]:
 
 
 def _measure_estimated_walks(span: MonthRange) -> Iterator[Observation]:
-    """Yield the walking times of pairs that were made without the map, once both buildings are on it."""
+    """Yield mapped walking times for pairs whose walk was only estimated, once both buildings are on the map."""
     rows = (
         _select_pairs_at_period_end(span)
         .filter(walk_guessed=True)
@@ -164,7 +164,7 @@ def _count_contact_request_cases(span: MonthRange, named: tuple[str, ...]) -> Co
 
 
 def _measure_contact_coverage(span: MonthRange) -> Counter[Observation]:
-    """Count households for the contact indicator; a household without a contact counts as a failure."""
+    """Count households for the indicator of timely answers from contacts; having no contact is a failure."""
     rows = Contact.objects.filter(Q(ends_on=None) | Q(ends_on__gt=span.last), starts_on__lte=span.last)
     return _count_contact_request_cases(span, tuple(set(rows.values_list("place_path", flat=True))))
 
@@ -179,7 +179,7 @@ def _list_active_helper_ids(span: MonthRange) -> Iterable[int]:
 
 
 def register_distances() -> None:
-    """Register care's indicators, and its helpers as participants."""
+    """Register the care app's public indicators, and count its helpers as participating residents."""
     participation.register("care", _list_active_helper_ids)
     indicator_definitions.register(
         IndicatorDefinition(

@@ -29,7 +29,7 @@ def _merge_care_records(work: MergeContext) -> None:
 
 
 def _refuse_if_different_people(work: MergeContext) -> None:
-    """Refuse a merge if one record helped, was banned from or confirmed the other, or their visits overlap."""
+    """Refuse to merge two people if one helped, was banned from or confirmed the other, or visits overlap."""
     both = (work.kept, work.other)
     crossed = {"helper__person__in": both, "person__in": both}
     paired = Pair.objects.filter(Q(state__in=OPEN) | Q(began_at__isnull=False), **crossed)
@@ -57,7 +57,7 @@ def _keep_latest_assessment(work: MergeContext) -> None:
 
 
 def _merge_helpers(work: MergeContext, own: Helper, theirs: Helper) -> None:
-    """Give the kept helper the households of both records; refuse if that exceeds the maximum."""
+    """When merging two people, give the kept helper the households of both; refuse if above the maximum."""
     active = Pair.objects.filter(state=Pair.State.ACTIVE, helper__in=(own, theirs))
     load = active.values("person").distinct().count()
     require(

@@ -58,7 +58,7 @@ def _build_letter(
 
 
 def _compute_common_place_path(pairs: Sequence[Pair]) -> str:
-    """Return the place path that these pairs' residents share, which decides whose printout it is."""
+    """Return the place path that these pairs' residents share, to which the printout is attributed."""
     return commonpath([pair.person.place_path for pair in pairs]) if pairs else ""
 
 
@@ -111,7 +111,7 @@ def _get_letter_placeholders(person: Person, what: str) -> dict[str, str]:
 
 
 def render_visit_slips(request: HttpRequest, pairs: Sequence[Pair]) -> HttpResponse:
-    """Render visit slips for helpers without a phone, to be signed by the resident and entered by a worker."""
+    """Render paper visit reports for helpers without a phone, which the resident signs and a worker types in."""
     discloses = _build_pair_disclosure(pairs, gettext_noop("打印走访回条"))
     return render_pdf_response(
         "form",

@@ -86,7 +86,7 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
 
 
 def _erase_care_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    """Delete all of a person's care data; shredding the sealed reasons of bans leaves a register entry."""
+    """Delete all of a person's care data; destroying the confidential reasons of bans leaves a register entry."""
     bans = list(_select_bans_of_person(person).select_related("reason", "person"))
     threads = {thread.place_path: thread for thread in Thread.objects.filter(kind=KIND)}
     reasons = [(threads[get_community_path(ban.person.place_path)], ban.reason) for ban in bans]

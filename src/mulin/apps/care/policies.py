@@ -64,7 +64,7 @@ class PairPolicy(_CarePolicy):
     """Access to pairs: the resident, and the helper while the pair is active or, without names, proposed."""
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
-        """Filter pairs; the purpose `asked` gives a helper's proposed pairs, to show without name or address."""
+        """Filter pairs for a viewer; for the purpose `asked`, a helper's proposed pairs, shown anonymously."""
         if purpose == "asked":
             own = (
                 Q(helper__person__uuid=viewer.person, state=Pair.State.PROPOSED) if viewer.person else _match_nothing()
@@ -110,7 +110,7 @@ class RunPolicy:
         return rows.filter(viewer.build_scope_filter(CARE_PERMISSION))
 
     def may(self, viewer: Viewer, verb: str, row: Run) -> bool:
-        """Check a permission at the run's place; reading needs the care permission."""
+        """Check a permission at a pairing run's place; reading needs the care permission."""
         return viewer.can(CARE_PERMISSION if verb == "read" else verb, row.place_path)
 
 

@@ -84,7 +84,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[personal_data.PersonalD
 
 
 def _merge_stop_outcomes(work: merging.MergeContext) -> None:
-    """Copy a settled outcome to the kept record where both merged records are in the same round."""
+    """When merging two people on the same visiting round, copy a final outcome to the kept person."""
     for stop in Stop.objects.filter(person=work.other, outcome__in=SETTLED).order_by("pk"):
         hers = Stop.objects.filter(person=work.kept, round=stop.round_id).exclude(outcome__in=SETTLED)
         work.update_rows(hers, outcome=stop.outcome, noted_at=stop.noted_at, noted_by=stop.noted_by)
@@ -95,7 +95,7 @@ def _select_old_rounds(now: datetime, days: int) -> QuerySet[Round]:
 
 
 def register_rounds() -> None:
-    """Register the policies, tasks, history, merging, personal data and retention of rounds."""
+    """Register the policies, tasks, history, merging, personal data and retention of visiting rounds."""
     gate.register(Round, gate.PermissionPolicy(CARE_PERMISSION))
     gate.register(Stop, gate.PermissionPolicy(CARE_PERMISSION, "person__place_path"))
     tasks.register(*(_build_round_task_type(kind, *words) for kind, words in TASKS.items()))

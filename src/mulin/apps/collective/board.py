@@ -131,7 +131,7 @@ def _is_shown_on_board(row: Contract, today: date) -> bool:
 
 
 def list_board_leases(books: Books, today: date) -> list[BoardData]:
-    """Return a board's contracts: drafts, running ones, ended ones with rent owed, and recently voided ones."""
+    """Return the publicly shown contracts: drafts, running, ended with rent owed, and recently voided."""
     shown = Q(ends_on__gte=today) | Q(next_due__isnull=False) | Q(state=Contract.State.DROPPED)
     found = Contract.objects.filter(shown, books=books.pk).select_related("thread").only(*LOADED_FIELDS).order_by("pk")
     rows = [row for row in found if _is_shown_on_board(row, today)]

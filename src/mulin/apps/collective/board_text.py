@@ -168,7 +168,7 @@ def _list_lease_warnings(one: BoardData) -> Iterator[str]:
 
 
 def build_lease_description(one: BoardData) -> LeaseDescription:
-    """Turn a lease's board data into display text."""
+    """Turn a lease's data for the public notice board into display text."""
     named = (one["number"], one["what"])
     tenant = _("%(tenant)s（%(found)s）") % {**one, "found": FOUND[one["found"]]} if one["found"] else one["tenant"]
     term = format_date_range(one["starts_on"], one["ends_on"])
@@ -229,7 +229,7 @@ def list_account_totals(board: BoardData) -> Pairs:
 
 
 def describe_recent_payouts(board: BoardData) -> Pairs:
-    """Return a reference number and a sentence for each recent payout on a board."""
+    """Return a reference number and a sentence for each recent payout in a group's public accounts."""
     found = []
     for one in board["payouts"]:
         unpaid = one.get("unpaid", 0)
@@ -280,7 +280,7 @@ def describe_payout_arithmetic(row: Payout) -> Pairs:
 
 
 def describe_member_portion(one: Portion, row: Payout) -> str:
-    """Return the calculation of one member's portion, in a form that a pocket calculator can check."""
+    """Return the calculation of one member's part of a payout, so that a pocket calculator can check it."""
     facts = {
         "sum": format_yuan(row.shared),
         "own": format_shares(one.stake.shares),

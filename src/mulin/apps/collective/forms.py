@@ -176,7 +176,7 @@ class PayoutPlanForm(TokenForm):
     pay_on = DayField(label=_("计划发放日期"))
 
     def clean(self) -> dict[str, Any]:
-        """Treat empty reserves as zero; infer the source from the title if an older form omits it."""
+        """Treat empty reserves as zero; infer the money's origin from the title if an older form omits it."""
         if "source" not in self.data and "补偿费" in self.cleaned_data.get("title", ""):
             self.cleaned_data["source"] = Payout.Source.COMPENSATION
         return self.cleaned_data | {name: self.cleaned_data.get(name) or 0 for name in ("reserve", "welfare")}

@@ -56,7 +56,7 @@ def get_household_payees(books: Books) -> dict[str, Stake]:
 
 
 def group_portions_by_household(row: Payout, portions: Iterable[Portion]) -> list[HouseholdPayment]:
-    """Group portions into household payments, omitting the collective's own, which stays in the account."""
+    """Group a payout's portions into household payments, omitting the collective's own, which is not paid out."""
     groups: dict[tuple[str, bool], list[Portion]] = defaultdict(list)
     for one in portions:
         if one.stake.kind != Stake.Kind.COLLECTIVE and one.fen:
@@ -78,7 +78,7 @@ def filter_outstanding_payments(row: Payout, payments: Sequence[HouseholdPayment
 
 
 def list_excluded_members(books: Books, day: date) -> list[tuple[Stake, str]]:
-    """Return the current or recent members who get nothing by the stakes on a day, each with the reason."""
+    """Return the current or recent members who would get no payout on a day, each with the reason."""
     rows = list(books.stakes.exclude(kind=Stake.Kind.COLLECTIVE).select_related("person__place").order_by("pk"))
     holding = [row for row in rows if row.starts_on <= day <= (row.ends_on or day)]
     known = {(row.person_id, row.name, row.household) for row in holding}

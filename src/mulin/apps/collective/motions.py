@@ -28,7 +28,7 @@ PROCEDURES = {
 
 
 def get_motion_subject(row: Draft) -> str:
-    """Return a draft's key in `PROCEDURES`. Delegates may not distribute land compensation (article 28)."""
+    """Return the key for which meetings may decide a draft; delegates may not on land compensation (art. 28)."""
     if not row.books.has_members:
         return OWNERS
     return "members_only" if isinstance(row, Payout) and row.source == Payout.Source.COMPENSATION else "collective"

@@ -115,7 +115,7 @@ def build_account_notice(row: Statement, day: date, link: str) -> typeset.Record
 
 
 def list_statement_stakes(row: Statement) -> list[Stake]:
-    """Return the stakes on a frozen member list, ordered by household and address."""
+    """Return the shareholdings (stakes) on a frozen member list, ordered by household and address."""
     wanted = set(json.loads(row.content)["stakes"])
     stakes = row.books.stakes.select_related("person__place").order_by("household", "person__place_path", "pk")
     return [one for one in stakes if one.uuid.hex in wanted]

@@ -23,7 +23,7 @@ class MemberOrKeeperPolicy:
         self.stake = stake
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
-        """Return the viewer's own rows and those the viewer keeps the books for or serves at the counter."""
+        """Return the viewer's own rows, and those of members whom the viewer serves as bookkeeper or clerk."""
         own = rows.filter(Q(**{f"{self.stake}person__uuid": viewer.person})) if viewer.person else rows.none()
         found = own | rows.filter(viewer.build_scope_filter(KEEPER_PERMISSION, f"{self.stake}place_path"))
         if purpose == "counter":

@@ -37,7 +37,7 @@ def list_statement_lines(row: Statement) -> QuerySet[Money]:
 
 
 def get_arrears_due_date(row: Contract) -> date:
-    """Return the due date given to arrears from the old books: the day before rent tracking starts."""
+    """Return the due date given to carried-over rent arrears: the day before rent tracking starts."""
     return (row.counts_from or row.starts_on) - rent.DAY
 
 
@@ -107,5 +107,5 @@ def filter_expiring_leases(rows: QuerySet[Contract], today: date) -> QuerySet[Co
 
 
 def filter_stakes_held_on(rows: QuerySet[Stake], day: date) -> QuerySet[Stake]:
-    """Return the stakes that are in force on a day."""
+    """Return the members' shareholdings (stakes) that are in force on a day."""
     return rows.filter(Q(ends_on=None) | Q(ends_on__gte=day), starts_on__lte=day)

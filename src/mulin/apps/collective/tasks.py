@@ -38,13 +38,13 @@ def _list_books_with_missing_assets(viewer: Viewer, _now: datetime) -> QuerySet[
 
 
 def _build_local_rule_subquery(name: str) -> Coalesce:
-    """Return an expression for a field of the local rule in force on a money line's date."""
+    """Return an SQL expression for a local finance threshold as it stood on a transaction's date."""
     begun = LocalRule.objects.filter(starts_on__lte=OuterRef("day")).order_by("-starts_on", "-pk")
     return Coalesce(Subquery(begun.values(name)[:1]), getattr(LocalRule(), name), output_field=BigIntegerField())
 
 
 def _list_unposted_large_sums(viewer: Viewer, _now: datetime) -> QuerySet[Money]:
-    """Return the large money lines that no posted statement covers, with the task key `days:number`."""
+    """Return the large transactions that no publicly posted statement covers, with the task key `days:number`."""
     same, day = {"thread__holder_ref": OuterRef("thread__holder_ref")}, OuterRef("day")
     posted = Statement.objects.filter(first__lte=day, last__gte=day, upto__gte=OuterRef("pk"), **same)
     rows = Money.objects.filter(

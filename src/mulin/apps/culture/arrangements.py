@@ -35,7 +35,7 @@ SUCCESSOR_LEAD_TIME = timedelta(days=14)  # so long before an office ends, a suc
 
 @dataclass
 class _SignUpCounts:
-    """The counts of an activity's list: people, people with a place, and the largest party without one."""
+    """The counts of an activity's sign-ups: people, people with a seat, and the largest group without one."""
 
     people: int = 0
     placed: int = 0
@@ -184,7 +184,7 @@ def has_closed_room(file: ActivityDetails) -> bool:
 
 
 def register_activity_watch() -> None:
-    """Register the watch that detects obstacles to coming activities."""
+    """Register the check that detects obstacles to coming activities, such as a closed room."""
     arrangement_checks.register(
         arrangement_checks.ArrangementWatch(WATCH, _("调整受影响的活动"), RUN_PERMISSION, list_activity_arrangements)
     )

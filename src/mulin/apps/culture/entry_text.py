@@ -26,7 +26,7 @@ ENTRY_TEXTS = {
 
 
 def _describe_activity_entry(line: EntryData) -> tuple[str, str]:
-    """Return an entry's sentence and the hash, phrase or code with which the draw can be checked."""
+    """Return a register entry's sentence, and the hash, phrase or code for checking the seat lottery."""
     said = line.payload
     digest = said.get("list", "")
     grouped = " ".join(digest[at : at + 8] for at in range(0, len(digest), 8))

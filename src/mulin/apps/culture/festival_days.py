@@ -22,7 +22,7 @@ Span = tuple[datetime, datetime]
 
 
 def _is_span_covered(span: Span, hours: Iterable[Span]) -> bool:
-    """Return whether every moment of a span lies within some of the hours; an empty span does."""
+    """Return whether a time span lies wholly within the given time ranges; true for an empty span."""
     reached, end = span
     for starts, ends in sorted(hours):
         if starts <= reached:
@@ -31,7 +31,7 @@ def _is_span_covered(span: Span, hours: Iterable[Span]) -> bool:
 
 
 class _OccasionHistory:
-    """The times of an activity's occasions, replayed from its entries; `seq` is an entry's place in the register."""
+    """The history of an activity's dates, replayed from register entries; `seq` is an entry's position."""
 
     def __init__(self) -> None:
         self.spans: dict[int, Span] = {}  # by occasion; a cancelled one is left out
@@ -40,7 +40,7 @@ class _OccasionHistory:
         self.given_up: dict[date, tuple[int, int]] = {}  # the `seq`, and the occasion that was the last to leave
 
     def set_span(self, order: int, span: Span | None, seq: int) -> None:
-        """Record that an occasion was added, moved or cancelled."""
+        """Record that one of the activity's dates was added, moved or cancelled."""
         before = self.spans.pop(order, None)
         if span:
             self.spans[order] = span
@@ -50,7 +50,7 @@ class _OccasionHistory:
             self.given_up[day] = seq, order
 
     def find_hours_as_arranged(self, day: date, seq: int) -> dict[int, Span]:
-        """Return a day's occasions as they stood at `seq`, or when the activity first came to that day afterwards."""
+        """Return a day's scheduled hours as of register entry `seq` or, if it had none, as first scheduled later."""
         since = max((one for one in self.versions if one < seq), default=0)
         held = (_select_spans_on_day(spans, day) for one, spans in self.versions.items() if one >= since)
         return next(filter(None, held), {})
@@ -73,7 +73,7 @@ def _load_occasion_histories(threads: set[int]) -> dict[int, _OccasionHistory]:
 
 
 def _find_dropped_festival_time(festival: _OccasionHistory, row: Occasion, arranged: int) -> tuple[Cause, int] | None:
-    """Return the cause and the festival's occasion if the festival dropped time that a part's occasion needs.
+    """Return the cause and the festival's date if a festival dropped hours that a sub-activity needs.
 
     Time that lay outside the festival from the start, such as setting up or a dinner afterwards, is no loss.
     """
@@ -97,7 +97,7 @@ def _build_obstacle(cause: Cause, part: Activity, festival: Activity, when: str)
 
 
 class FestivalDays:
-    """The coming days of festivals and their parts; `dates` holds the coming occasions of every activity."""
+    """The coming days of festivals and their sub-activities; `dates` holds every activity's coming dates."""
 
     def __init__(self, activities: Sequence[Activity], dates: Mapping[int, Sequence[Occasion]]) -> None:
         self.dates = dates
@@ -115,7 +115,7 @@ class FestivalDays:
         return [row for row in rows if not _is_span_covered((row.starts_at, row.ends_at), hours)]
 
     def list_arrangements(self, whole: Arrangement, part: Activity, now: datetime) -> Iterator[Arrangement]:
-        """Yield one arrangement for each coming day of a festival's part; other activities yield nothing."""
+        """Yield, for each coming day of a festival's sub-activity, its dependence on the festival; else nothing."""
         if (festival := part.parent) is None:
             return
         for day in dict.fromkeys(to_local_date(row.starts_at) for row in self.dates[part.pk]):

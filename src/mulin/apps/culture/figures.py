@@ -16,7 +16,7 @@ from mulin.core.records.models import Thread
 
 
 def list_held_occasions(place: str, since: date, until: date) -> QuerySet[Occasion]:
-    """Return the occasions at a place and in a period that had at least one attendee."""
+    """Return the activity dates (occasions) at a place and in a period that had at least one attendee."""
     days = {"starts_at__gte": start_of_day(since), "starts_at__lt": end_of_day(until)}
     return Occasion.objects.filter(activity__place_path__startswith=place, came__gt=0, **days)
 

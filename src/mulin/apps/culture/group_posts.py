@@ -104,7 +104,7 @@ def _build_draw_post(row: Activity) -> GroupPost:
 
 
 def build_activity_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
-    """Yield an activity's chat posts: the draw result while dates are still to come, then the notice."""
+    """Yield an activity's group-chat posts: the lottery result while dates are still to come, then the notice."""
     file = ActivityDetails(Activity.objects.select_related("thread").get(thread=thread), now)
     if file.row.day_code and file.open:
         yield _build_draw_post(file.row)

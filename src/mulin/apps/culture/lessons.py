@@ -39,7 +39,7 @@ class LessonPolicy:
     """Permissions for lessons: published ones are public, the others are for writers at the lesson's place."""
 
     def visible(self, rows: QuerySet[Lesson], viewer: Viewer, purpose: str) -> QuerySet[Lesson]:
-        """Filter lessons: the viewer's places for `desk`, those and published for `read`, else published."""
+        """Filter lessons by purpose: the viewer's places for `desk`, plus published for `read`, else published."""
         hers = viewer.build_scope_filter(WRITE, "place__path")
         if purpose == "desk" or (purpose == "read" and not hers):  # an empty condition: the verb holds everywhere
             return rows.filter(hers)

@@ -173,7 +173,7 @@ def drop_merged_duplicate_sign_ups(work: MergeContext) -> None:
 
 
 def offer_freed_places(work: MergeContext) -> None:
-    """Offer the places that a merge has freed to the next people on the waiting list."""
+    """Offer the seats freed by merging two people's records to the next people on the waiting list."""
     coming = list_upcoming_sign_ups(work.now).filter(person=work.kept, activity__places__isnull=False)
     for number in sorted(set(coming.values_list("activity__thread__number", flat=True))):
         with activity_transaction(number, by=SYSTEM, now=work.now) as held:
@@ -181,7 +181,7 @@ def offer_freed_places(work: MergeContext) -> None:
 
 
 def restore_sign_ups_after_unmerge(work: MergeContext) -> None:
-    """Restore both people's sign-ups after a merge is undone; the dropped one loses a place that is now taken."""
+    """Restore both people's sign-ups after a merge is undone; the dropped one loses a seat that is now taken."""
     rows = list(
         list_upcoming_sign_ups(work.now).filter(person__in=(work.kept, work.other)).select_related("activity__thread")
     )

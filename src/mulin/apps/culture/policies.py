@@ -21,7 +21,7 @@ RUN_PERMISSION = "activity.run"
 
 
 def list_activities_run_by(viewer: Viewer, today: date) -> QuerySet[Activity]:
-    """Return the activities that the viewer runs, and their parts.
+    """Return the activities that the viewer runs, and their sub-activities.
 
     These are the activities of the viewer's place and groups, and those that the viewer leads while living
     here.

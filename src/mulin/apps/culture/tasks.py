@@ -61,14 +61,14 @@ def _list_occasions_to_confirm(viewer: Viewer, now: datetime) -> QuerySet[Occasi
 
 
 def _list_unnotified_offers(viewer: Viewer, _now: datetime) -> QuerySet[SignUp]:
-    """Return one sign-up for each party that has not yet heard of its offer, whose place stays empty."""
+    """Return one sign-up for each waiting group not yet told of the seats offered, which stay empty meanwhile."""
     offered = SignUp.objects.filter(state=SignUp.State.OFFERED, untold=True)
     earlier = offered.filter(activity=OuterRef("activity"), code=OuterRef("code"), pk__lt=OuterRef("pk"))
     return offered.filter(_build_scope_filter(viewer), ~Exists(earlier))
 
 
 def _list_activities_to_check(viewer: Viewer, now: datetime) -> QuerySet[Activity]:
-    """Return activities with sign-ups to check, due at closing if a draw is to come, else after a day."""
+    """Return activities with sign-ups to verify, due when sign-up closes if a lottery follows, else in a day."""
     due = list_sign_ups_needing_check(now).filter(activity=OuterRef("pk"))
     next_day = ExpressionWrapper(F("signed_at") + timedelta(days=1), DateTimeField())
     earliest = Subquery(due.annotate(at=next_day).values("at")[:1])
@@ -80,7 +80,7 @@ def _list_activities_to_check(viewer: Viewer, now: datetime) -> QuerySet[Activit
 
 
 def _list_activities_awaiting_chat_list(viewer: Viewer, now: datetime) -> QuerySet[Activity]:
-    """Return activities with open, unfilled lists into which no chat list (接龙) has been pasted.
+    """Return activities with open sign-up and free seats for which no group-chat sign-up list (接龙) was pasted.
 
     The task ends when sign-up closes, so it is never overdue.
     """

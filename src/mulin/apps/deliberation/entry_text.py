@@ -89,7 +89,7 @@ DESCRIBERS = {**_ROOM, **_RESOLUTION}
 
 
 def describe_deliberation_entry(line: EntryData) -> tuple[str, str]:
-    """Return the headline and text of a room or resolution entry, leaving the meeting's own entries to core."""
+    """Return the headline and text of a debate's or resolution's register entry; core describes the meeting's."""
     told = DESCRIBERS.get(line.verb)
     return told(line.payload) if told else meetings_entry_text.describe_meeting_entry(line)
 

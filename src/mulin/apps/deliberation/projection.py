@@ -95,7 +95,10 @@ _SEALED_TEXT_COLUMNS = ("gist", "text")
 
 
 def save_room_rows(meeting: Meeting, before: Room, after: Room, loaded_rows: Mapping[str, Model]) -> dict[str, Model]:
-    """Save the meeting room rows that an action changed and return them by uuid; `loaded_rows` rows are not reread."""
+    """Save the speeches, motions and other meeting rows that an action changed, and return them by uuid.
+
+    Rows given in `loaded_rows` are not read again.
+    """
     written = {}
     for part, model, build_columns in PARTS:
         old_values = getattr(before, part)
@@ -134,7 +137,7 @@ def _resolve_reference(
 
 
 def load_all_room_rows() -> RowsByMeeting:
-    """Return the rows of all meeting rooms, keyed by model and the meeting's primary key."""
+    """Return every meeting's speeches, motions and similar rows, keyed by model and the meeting's primary key."""
     rows_by_meeting: RowsByMeeting = defaultdict(list)
     for _name, model, _build_columns in PARTS:
         fields = model._meta.concrete_fields  # noqa: SLF001
@@ -147,7 +150,7 @@ def load_all_room_rows() -> RowsByMeeting:
 
 
 def list_room_mismatches(meeting: Meeting, room: Room, rows_by_meeting: RowsByMeeting) -> Iterator[str]:
-    """Yield the Chinese name of each part of a meeting room whose rows differ from its entries."""
+    """Yield the Chinese name of each kind of meeting row, such as motions, that differs from the register."""
     for part, model, build_columns in PARTS:
         rows = {str(row.uuid): row for row in rows_by_meeting[model, meeting.pk]}
         expected = getattr(room, part)

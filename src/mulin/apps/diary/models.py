@@ -18,7 +18,7 @@ class Way(models.TextChoices):
 
 
 class DiaryEntry(models.Model):
-    """A worker's note of what was heard at one time and place; editable for a day, then only added to.
+    """A worker's note of what residents said at one time and place; editable for a day, then only added to.
 
     `uuid` is generated on the phone, so that an entry sent twice is stored once. `door` is the address as
     typed; `place` is that door or building if known, else the community. `heard_at` and `written_at` come
@@ -73,7 +73,7 @@ class DiaryPhoto(models.Model):
 
 
 class DiaryRecording(models.Model):
-    """A diary entry's audio recording; `drawn_as` is its copy on a voice, whose erasure erases this too."""
+    """A diary entry's audio recording; erasing its copy on a resident's report (`drawn_as`) erases it too."""
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     entry = models.OneToOneField(DiaryEntry, on_delete=models.CASCADE, related_name="recording")
@@ -103,7 +103,7 @@ class DiaryThing(models.Model):
 
 
 class DiaryVoice(models.Model):
-    """The link from a diary entry to a voice created from it; the voice does not point back."""
+    """The one-way link from a diary entry to a resident's report (voice) created from it."""
 
     entry = models.ForeignKey(DiaryEntry, on_delete=models.CASCADE, related_name="drawn")
     voice = models.OneToOneField("voice.Voice", on_delete=models.PROTECT, related_name="+")

@@ -51,7 +51,7 @@ def validate_heard_time(heard: datetime, now: datetime) -> None:
 
 
 def validate_resolution(way: str, whom: str, due_on: date | None) -> None:
-    """Refuse a joint resolution without a partner, or a supervised one without a deadline."""
+    """Refuse a diary issue marked as solved jointly without a partner, or as tracked without a deadline."""
     if way in WITH_WHOM and not whom.strip():
         raise Refusal(_("协调解决要写和谁一起。"))
     if way in WITH_DAY and due_on is None:

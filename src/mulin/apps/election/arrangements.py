@@ -30,7 +30,7 @@ def _find_election_facility(row: Election, facilities: Sequence[Facility]) -> Fa
 
 
 def list_election_arrangements(now: datetime) -> Iterator[Arrangement]:
-    """Yield each coming election held in a known facility, with any closure that stands in its way."""
+    """Yield each coming election held in a known facility, with any closure of that facility that prevents it."""
     coming = Election.objects.filter(phase=Election.Phase.PREPARING, starts_at__gt=now, meeting=None)
     rows = list(coming.select_related("thread", "place").order_by("starts_at", "pk"))
     facilities = list(Facility.objects.filter(name__in={row.room for row in rows}))

@@ -201,7 +201,10 @@ class Seat(models.Model):
 
 
 class Sheet(models.Model):
-    """One ballot as each typist entered it (`rules.ballot_marks`); `agreed` is the settled reading that counts."""
+    """One paper ballot's marks as each of two typists entered them, and the agreed version that counts.
+
+    The marks are stored in the form of `rules.ballot_marks`.
+    """
 
     table = models.ForeignKey(Table, on_delete=models.CASCADE, related_name="sheets")
     number = models.PositiveIntegerField()

@@ -58,7 +58,7 @@ class Demand(Registered):
 
     @property
     def support(self) -> list[rules.DemandSupport]:
-        """Return the signature counts as of the last change, one per counting method."""
+        """Return the petition's signature counts as of its last change, one per way of counting signers."""
         return [rules.DemandSupport(**one) for one in self.counts]
 
     def facts(self) -> dict[str, Any]:
@@ -78,7 +78,7 @@ class Signature(models.Model):
 
     @property
     def thread(self) -> Thread:
-        """Return the demand's thread, by whose number archive lists identify the signature."""
+        """Return the thread of the signed petition, whose number identifies the signature in archive lists."""
         return self.demand.thread
 
 
@@ -93,7 +93,7 @@ class Mandate(Registered):
 
     @property
     def subject_titles(self) -> list[str]:
-        """Return the titles of the subjects that the mandate covers."""
+        """Return the titles of the topics on which the mandate lets the representatives decide."""
         return [str(SUBJECTS[one]) for one in self.subjects]
 
     def facts(self) -> dict[str, Any]:

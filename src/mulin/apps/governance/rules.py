@@ -54,7 +54,7 @@ class DemandSupport:
 
     @property
     def title(self) -> str:
-        """Return the label of the counting method."""
+        """Return the label of the way in which a petition's signatures are counted."""
         return str(COUNTING_METHODS[self.way])
 
     @property

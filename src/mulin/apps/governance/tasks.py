@@ -61,7 +61,7 @@ def _build_interval_subquery(versions: QuerySet[Any], column: str) -> Subquery:
 
 
 def _refine_to_current_period(task: tasks.Task, today: date) -> tasks.Task | None:
-    """Turn a task dated by the last meeting into the next deadline, or None if this period has had its meeting."""
+    """Replace a task's last-meeting date with the next meeting's deadline; None if this period has had one."""
     written, _colon, code = task.key.partition(":")
     if not (months := min((int(one) for one in written.split(",") if one), default=0)):
         return None

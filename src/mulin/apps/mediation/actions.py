@@ -52,7 +52,7 @@ PHASE_NOTIFICATIONS = {
 
 @dataclass
 class _CaseTransaction(FoldedTransaction[rules.MediationState]):
-    """A locked case with its state; entries and notes are skipped for a replayed form."""
+    """A locked mediation case with its state; a resubmitted form writes no entries or notes."""
 
     case: Case
 
@@ -63,9 +63,11 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
     def apply_entry(
         self, event_type: str, payload: dict[str, Any], *, on_behalf_of: str | None = None
     ) -> rules.MediationState:
+        """Write a register entry and return the case's new state; a resubmitted form writes nothing."""
         return self.state if self.is_replay else super().apply_entry(event_type, payload, on_behalf_of=on_behalf_of)
 
     def check_entry(self, entry: EntryData) -> rules.MediationState:
+        """Return the mediation's state after an entry, refusing an entry that the rules forbid."""
         return rules.apply_mediation_entry(self.state, entry)
 
     def project_entry(self, entry: EntryData, _before: rules.MediationState, /) -> None:
@@ -81,6 +83,7 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
             self._notify_parties()
 
     def record_note(self, verb: str, kind: str, text: str, on: date | None = None, **fact: Any) -> None:
+        """Store an erasable private text of the mediation case and write its register entry."""
         if self.is_replay:
             return
         words, day = clean_long_text(text, MAX_NOTE_LENGTH), on or to_local_date(self.writer.now)
@@ -198,7 +201,7 @@ def open_mediation_case(
 
 
 def record_party_consent(*, number: str, party: int, answer: str, by: Viewer, now: datetime, key: str = "") -> None:
-    """Record that a party accepts the mediator, in `private` or `public`; the answer `no` ends the case."""
+    """Record a party's consent to the mediator, for a private or public session; a refusal ends the case."""
     with _case_transaction(number, by=by, now=now, key=key, party=party) as file:
         file.apply_entry("party_answered", {"party": party, "answer": answer})
         _notify_unregistered_parties_of_end(file)

@@ -10,7 +10,7 @@ from mulin.core.people.life_events import DepartureContext, LifeEventHandlers, b
 
 
 def _warn_other_parties(work: DepartureContext) -> None:
-    """Warn a departed person's fellow parties that their upcoming meeting may not take place.
+    """Warn the other parties of a person who died or moved away that their meeting may not take place.
 
     The meeting is not cancelled, since that could not be undone. The message may go by SMS, so it
     mentions no dispute.

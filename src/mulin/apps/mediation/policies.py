@@ -27,7 +27,10 @@ def _list_workable_cases(viewer: Viewer) -> QuerySet[Case]:
 
 
 class CaseFilePolicy:
-    """The policy for a case's rows. `case` is the column pointing to the case; parties may read `shared`."""
+    """The access policy for a mediation case's rows: its workers read all, its parties only those shared.
+
+    `case` is the column pointing to the case; parties may read `shared`.
+    """
 
     def __init__(self, case: str, shared: Q) -> None:
         self.lookup, self.shared = f"{case}__in", shared

@@ -37,7 +37,7 @@ def _verify_facilities() -> Iterator[int | Finding]:
 
 
 def _verify_studies() -> Iterator[int | Finding]:
-    """Check that each study's proof has the check code in the register and still verifies."""
+    """Check that each siting study's stored proof matches the register's check code and still verifies."""
     told = {}
     for number, payload in Entry.objects.filter(verb__in=[f"{kind}_{FOUND}" for kind in (SITING, ROOMS)]).values_list(
         "thread__number", "payload"

@@ -222,7 +222,7 @@ def draw_picker_map(ground: WalkingMap, shown: Frame, points: Sequence[tuple[int
 def draw_building_surroundings(
     ground: WalkingMap, building: int, places: Sequence[tuple[int, int]], area: reach.Area | None, *, label: str
 ) -> SafeString:
-    """Draw the map around a building; `places` pairs each list number with a facility's index."""
+    """Draw the map around a building, with a numbered marker for each listed facility."""
     home = project_to_metres(ground, int(ground.doors.lon7[building]), int(ground.doors.lat7[building]))
     there = ground.places.take(np.array([at for _number, at in places], np.int64))
     spots: list[Metres] = ground.net.project(there.lon7, there.lat7).tolist()

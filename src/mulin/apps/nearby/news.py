@@ -61,7 +61,7 @@ def _describe_new_facility(row: Facility) -> str:
 
 
 def _build_home_services_piece(span: NewsPeriod) -> Iterator[Story]:
-    """Yield the piece that lists the current home services, repeated in every issue."""
+    """Yield the newspaper article that lists the current home services, repeated in every issue."""
     today = to_local_date(span.until)
     rows = HomeService.objects.filter(Q(place_path__below=span.path) | Q(place_path=span.path), starts_on__lte=today)
     rows = rows.filter(Q(ends_on=None) | Q(ends_on__gte=today)).order_by("-starts_on", "pk")

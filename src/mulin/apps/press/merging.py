@@ -7,5 +7,5 @@ from mulin.core.people.merging import MergeRules
 
 
 def register_merging() -> None:
-    """Register the foreign keys a merge moves; a photo that names both records keeps both names."""
+    """Register the foreign keys moved when duplicate residents are merged; a photo naming both keeps both."""
     merging.register("press", MergeRules(moves=("press.Photo_shown.person", "press.Praise.person")))

@@ -15,7 +15,7 @@ class ArticlePolicy:
     """The access policy for articles: drafts are for staff; a withdrawn one shows only number and reason."""
 
     def visible(self, rows: QuerySet[Article], viewer: Viewer, purpose: str) -> QuerySet[Article]:
-        """Return the viewer's own places' articles for `desk`, else published ones; `read` adds withdrawn."""
+        """Return published articles, plus withdrawn ones for reading; for staff pages, the viewer's places' own."""
         if purpose == "desk":
             return rows.filter(viewer.build_scope_filter("press.write"))
         return rows.filter(state__in=PUBLIC_STATES) if purpose == "read" else rows.filter(state=State.PUBLISHED)
@@ -31,7 +31,7 @@ class IssuePolicy:
     """The access policy for issues: public once printed unless internal, before that for editors."""
 
     def visible(self, rows: QuerySet[Issue], viewer: Viewer, purpose: str) -> QuerySet[Issue]:
-        """Return the issues the viewer publishes for `desk`, otherwise the printed ones they may read."""
+        """Return the printed issues the viewer may read or, for staff pages, those the viewer publishes."""
         if purpose == "desk":
             return rows.filter(viewer.build_scope_filter("press.publish"))
         return rows.exclude(printed_at=None).filter(

@@ -35,12 +35,12 @@ class MethodPolicy:
     """The access policy for working methods: public once published, before that for the place's writers."""
 
     def visible(self, rows: QuerySet[Method], viewer: Viewer, purpose: str) -> QuerySet[Method]:
-        """Return the viewer's own methods for `desk`, also published ones for `read`, else only published."""
+        """Return working methods: the viewer's own for staff pages, own and published to read, else published."""
         writing, shown = viewer.build_scope_filter(WRITE), Q(state=SHOWN)
         return rows.filter({"desk": writing, "read": writing | shown}.get(purpose, shown))
 
     def may(self, viewer: Viewer, verb: str, row: Method) -> bool:
-        """Allow anybody to read a published method; anything else needs the permission at its place."""
+        """Allow anybody to read a published working method; anything else needs the permission at its place."""
         if verb == "read" and row.state == SHOWN:
             return True
         return viewer.ref == SYSTEM.ref or viewer.can(WRITE if verb == "read" else verb, row.place_path)

@@ -57,7 +57,7 @@ class Sheet(models.Model):
 
     @property
     def standing(self) -> str:
-        """Return the sheet's status as display text."""
+        """Return the compliance sheet's status as display text."""
         if self.unfiled:
             return str(_("已批准，待报送"))
         return str({None: _("待审批"), True: _("已批准"), False: _("已退回")}[self.approved])

@@ -50,7 +50,7 @@ def get_data_controller() -> Controller:
 
 
 def _build_marks_section() -> DocumentSection:
-    """Build the notice's section on the kinds of resident marks, each with purpose, ground and review period."""
+    """Build the privacy notice's section on resident tags (marks): purpose, ground, review period."""
     kinds = list_mark_kinds_at([""])
     own = {kind.place_path for kind in kinds if not kind.is_shipped}
     places = {place.path: place.title for place in Place.objects.filter(path__in=own)}

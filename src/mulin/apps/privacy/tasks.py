@@ -29,7 +29,7 @@ def get_due_audit_year(today: date) -> int:
 
 
 def _list_missing_audits(_viewer: Viewer, now: datetime) -> QuerySet[Place]:
-    """Return the sub-district's row as a stand-in for the task if the annual audit is missing."""
+    """Return the sub-district, as the object of a staff task, if its annual privacy audit is missing."""
     year = get_due_audit_year(to_local_date(now))
     done = Sheet.objects.filter(kind=SheetKind.AUDIT, year=year).exclude(approved=False)
     rows = Place.objects.filter(

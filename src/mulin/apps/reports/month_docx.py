@@ -158,7 +158,7 @@ def _add_body_paragraph(document: Document, words: str) -> None:
 
 
 def _add_numbered_heading(document: Document, title: str, n: int) -> None:
-    """Add the heading of part `n`, counted from zero."""
+    """Add the numbered heading of the Word report's part `n`, counted from zero."""
     if document.element.body[-2].tag == qn("w:tbl"):
         document.add_paragraph(style=SMALL)
     document.add_heading(f"{n + 1}. {title}" if is_english_active() else f"{NUMERALS[n]}、{title}", level=1)

@@ -52,14 +52,14 @@ def build_rate_comparison_rows(report: MonthReport) -> list[tuple[str, list[str]
 
 
 def describe_office_follow_up(matter: Matter) -> str:
-    """Describe how often the office has urged an overdue matter and whether it supervises it."""
+    """Describe how often the sub-district office has chased an overdue matter and whether it supervises it."""
     urged, watched = getattr(matter, "urged", 0), getattr(matter, "watched", False)
     said = [_("催办 %(n)s 次") % {"n": urged} if urged else "", _("在督办") if watched else ""]
     return " · ".join(filter(None, said))
 
 
 def _build_figure_placeholders(line: ReportLine) -> dict[str, object]:
-    """Return a figure and its comparison phrase as placeholders; months without records are left out."""
+    """Return a figure and its comparison with earlier months for a sentence; months without data are omitted."""
     before, year_ago = line.compared
     said = [
         _("，上月是%(n)s") % {"n": before} if before is not None else "",
@@ -144,7 +144,7 @@ def build_summary_sentences(report: MonthReport, where: str) -> list[str]:
 
 
 def build_summary_charts(report: MonthReport) -> list[BarChart]:
-    """Return two charts: the month against earlier ones, and voices by community or, within one, by channel."""
+    """Return two charts: this month against earlier ones, and residents' reports by community or by channel."""
     month = report.month
     names = {"heard": _("收到诉求"), "delivered": _("单位办结"), "late": _("逾期事项")}
     compared = [

@@ -11,7 +11,7 @@ from mulin.apps.reports.queries.overview import TOTAL, Period
 
 
 class OverviewLinks:
-    """The URL builder of one overview. A group is a community's path, or a category within one community."""
+    """The builder of an overview's links, per table row: a community, or a category within one community."""
 
     def __init__(self, place: str) -> None:
         self.place = place
@@ -27,7 +27,7 @@ class OverviewLinks:
         return f"{self.matters}?{self._build_query(group, state=state, unit=units)}"
 
     def build_figure_url(self, name: str, period: Period, group: str = TOTAL) -> str:
-        """Return the URL of the rows that a figure counts in a period."""
+        """Return the URL of the list of records that an overview statistic counts in a period."""
         days = {"from": str(period.first_day), "to": str(period.last_day)}
         path = self.matters if name == "opened" else f"{self.rows}{name}/"
         return f"{path}?{self._build_query(group, **days)}"

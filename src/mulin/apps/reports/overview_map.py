@@ -40,7 +40,7 @@ def _locate_topic(topic: Topic, places: dict[str, Place]) -> Point | None:
 def build_overview_map(
     buildings: Sequence[Building], topics: Sequence[Topic], *, communities: Sequence[Place], home: Place | None
 ) -> OverviewMap:
-    """Lay out the communities, or the compounds and buildings of `home`. Flats are never queried."""
+    """Lay out a map of all communities, or of one community's compounds and buildings, never of flats."""
     paths = {
         prefix
         for path in (*(b.path for b in buildings), *(t.place_path for t in topics))

@@ -152,7 +152,7 @@ class OverviewPanels:
         return GroupRow(name, href, sparkline, numbers)
 
     def build_overdue_unit_rows(self) -> list[LinkedFigure]:
-        """Return the units with the most overdue matters; the rest share the last line."""
+        """Return the responsible organisations with the most overdue matters; the rest share the last line."""
         units = self.found.late_units
         named = units if len(units) <= NAMED_UNITS + 1 else units[:NAMED_UNITS]
         parts = [(choose_localized_name(unit.name, unit.name_en), [unit]) for unit in named]
@@ -171,7 +171,7 @@ class OverviewPanels:
         ]
 
     def build_pending_counts(self) -> list[LinkedFigure]:
-        """Return the counts of voices and matters that await a decision."""
+        """Return the counts of residents' reports (voices) and of matters that await a decision."""
         pile = reverse("voice:pile") + (f"?{urlencode({'place': self.place})}" if self.place else "")
         meets = self.found.counts["meeting", TOTAL] or get_feature_switches().is_on_within("meetings", self.place)
         states = [state for state in PENDING if meets or state != "meeting"]
@@ -181,7 +181,7 @@ class OverviewPanels:
         ]
 
     def build_channel_counts(self) -> list[LinkedFigure]:
-        """Return this month's voice counts by channel."""
+        """Return this month's number of residents' reports (voices) for each intake channel."""
         rows = reverse("reports:month_rows", args=[self.month.months[0].text, "heard"])
         names, counted = STAFF_CHANNELS, self.found.count_channels()
         return [

@@ -13,7 +13,7 @@ class BriefPolicy:
     """The policy for briefs: published ones are public; drafts are for their author and the local office."""
 
     def visible(self, rows: QuerySet[Brief], viewer: Viewer, purpose: str) -> QuerySet[Brief]:
-        """Return the published briefs or, for the purpose `desk`, those the viewer may edit."""
+        """Return the published proposals (briefs) or, for staff pages, those the viewer may edit."""
         own = viewer.build_scope_filter("brief.write") & (
             Q(made_by=viewer.ref) | viewer.build_scope_filter("office.see")
         )
@@ -28,13 +28,13 @@ class BriefPolicy:
 
 
 class TopicPolicy:
-    """The policy for hot topics: visible to staff who steer matters in the topic's whole place."""
+    """The policy for hot topics: visible to staff who oversee matters in the whole area the topic covers."""
 
     def visible(self, rows: QuerySet[Topic], viewer: Viewer, purpose: str) -> QuerySet[Topic]:  # noqa: ARG002
         return rows.filter(viewer.build_scope_filter("matter.steer"))
 
     def may(self, viewer: Viewer, verb: str, row: Topic) -> bool:
-        """Allow only reading, and only to staff who steer matters at the topic's place."""
+        """Allow only reading a hot topic, and only to staff who oversee matters at its place."""
         return verb == "read" and viewer.can("matter.steer", row.place_path)
 
 

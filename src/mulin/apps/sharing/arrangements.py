@@ -173,7 +173,7 @@ def _find_book_obstacle(shelf: _ItemStock, loan: Loan, place: int, today: date) 
 
 
 def _list_book_arrangements(shelf: _ItemStock, today: date) -> Iterator[Arrangement]:
-    """Yield an arrangement for each reader waiting for a book; it names the station, never the book."""
+    """Yield an obstacle check for each reader waiting for a book; it names the station, never the book."""
     queue = Counter[int]()
     for loan in shelf.loans:
         station = loan.station.facility.name
@@ -227,7 +227,7 @@ def _find_reservation_obstacle(
 def _list_reservation_arrangements(
     shelf: _ItemStock, now: datetime, open_days: OpenDays, history: HoursHistory
 ) -> Iterator[Arrangement]:
-    """Yield one arrangement for each approved request, with the first of its dates that cannot be kept."""
+    """Yield an obstacle check for each approved reservation, with its first date that cannot be honoured."""
     room, title = shelf.item.facility, shelf.item.title
     ahead: list[Loan] = []
     requests: dict[object, tuple[Loan, Obstacle | None]] = {}
@@ -268,7 +268,7 @@ def list_loan_arrangements(now: datetime) -> Iterator[Arrangement]:
 
 
 def register_loan_watch() -> None:
-    """Register the watch that detects obstacles to loans and reservations."""
+    """Register the check that detects what would prevent loans and reservations from going ahead."""
     arrangement_checks.register(
         arrangement_checks.ArrangementWatch(WATCH, _("处理受影响的借用"), LEND_PERMISSION, list_loan_arrangements)
     )

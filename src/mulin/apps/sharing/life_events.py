@@ -102,7 +102,7 @@ def _restore_reserved_date(work: DepartureUndoContext, loan: Loan) -> None:
 
 
 def _restore_queue_position(work: DepartureUndoContext, loan: Loan, *, was_ready: bool, promised: list[int]) -> None:
-    """Restore a reader's held copy or queue position after a mistaken departure.
+    """Restore a reader's held copy or queue position after the reader was wrongly recorded as having left.
 
     A copy now held for somebody behind her goes back to her, unless it has been lent. If she was only
     queueing, it goes back only while the other reader has not heard of it.
@@ -160,14 +160,14 @@ def drop_merged_duplicate_requests(work: MergeContext) -> None:
 
 
 def assign_copies_after_merge(work: MergeContext) -> None:
-    """Give a copy that a merge has freed to the next reader."""
+    """Give the next reader a book copy that was freed by merging two duplicate resident records."""
     freed = Loan.objects.filter(person=work.kept, item__kind=ItemKind.BOOK, closed_at=work.now)
     for key in sorted(set(freed.values_list("item", flat=True))):
         assign_free_copies(lock_item(key), work.now)
 
 
 def requeue_after_unmerge(work: MergeContext) -> None:
-    """Put a request back in the queue after a merge is undone, if its copy or date has been given away."""
+    """Requeue a loan request after a merge of residents is undone, if its copy or date has been given away."""
     rows = Loan.objects.filter(person__in=(work.kept, work.other), state=State.READY).select_related(*loans.JOINS)
     for loan in rows.order_by("item", "-pk"):
         item = lock_item(loan.item_id)

@@ -21,7 +21,7 @@ class ItemKind(models.TextChoices):
 
 
 class Station(models.Model):
-    """A reading room or counter that lends items, kept by the office holders of `group`.
+    """A reading room or counter that lends items, run by the officers of a group.
 
     Its `uuid` is that of its facility. Its barcodes begin with `number`; `labels` counts those issued.
     """
@@ -197,7 +197,7 @@ class Loan(models.Model):
 
     @property
     def taker(self) -> tuple[str, int | None]:
-        """Return who the loan counts against for fair turns: the group if there is one, else the person."""
+        """Return whose use of the item this loan counts as, for fair sharing: the group if any, else the person."""
         return ("group", self.group_id) if self.group_id else ("person", self.person_id)
 
 

@@ -15,7 +15,7 @@ class LoanPolicy:
     """Permissions for loans, which are hidden from the borrower's household and other stations' keepers."""
 
     def visible(self, rows: QuerySet[Loan], viewer: Viewer, purpose: str) -> QuerySet[Loan]:
-        """Return the loans of the viewer's stations for `desk`, the viewer's own for `own`, else both."""
+        """Return the loans at the viewer's stations, the viewer's own loans, or both, depending on the purpose."""
         keeping = Q(station__in=list_managed_stations(viewer, timezone.localdate()).values("pk"))
         own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
         return rows.filter({"desk": keeping, "own": own}.get(purpose, keeping | own))

@@ -4,5 +4,5 @@ from mulin.core.people import merging
 
 
 def register_merging() -> None:
-    """Register the merge rule for filled lists; a list that names both records keeps both."""
+    """Register how filled forms' lists follow a merge of duplicate residents; a list naming both keeps both."""
     merging.register("sheets", merging.MergeRules(moves=("sheets.Listed.person",)))

@@ -85,7 +85,7 @@ class Fill(models.Model):
 
 
 class Listed(models.Model):
-    """A person's presence on a filled list, so that the next fill can show who is new or gone."""
+    """The record that a filled form listed a person, so that next time it can show who is new or gone."""
 
     fill = models.ForeignKey(Fill, on_delete=models.CASCADE, related_name="listed")
     person = models.ForeignKey("people.Person", on_delete=models.CASCADE, related_name="+")

@@ -25,13 +25,13 @@ class RememberedFormPolicy:
 
 
 class FillPolicy:
-    """The policy for fills: a draft is private to its creator; a finished one is visible at its place."""
+    """The policy for filled forms: a draft is private to its creator; a finished one is visible at its place."""
 
     def visible(self, rows: QuerySet[Fill], viewer: Viewer, purpose: str) -> QuerySet[Fill]:  # noqa: ARG002
         return rows.filter(viewer.build_scope_filter(FILL_PERMISSION), Q(made_by=viewer.ref) | Q(done_at__isnull=False))
 
     def may(self, viewer: Viewer, verb: str, row: Fill) -> bool:
-        """Allow `read` of finished fills, and `change`, which includes opening the file, to the creator only."""
+        """Allow reading a finished form fill; only its creator may change one or open its file."""
         shared = verb == "read" and row.done_at is not None
         return viewer.can(FILL_PERMISSION, row.place_path) and (shared or row.made_by == viewer.ref)
 

@@ -19,7 +19,7 @@ from mulin.core.records.days import to_local_date
 
 
 def list_unsubmitted_answers(viewer: Viewer, now: datetime) -> QuerySet[Answer]:  # noqa: ARG001
-    """Return the answers that the viewer's communities have yet to submit; none for office staff."""
+    """Return the requested forms that the viewer's communities have yet to submit; none for office staff."""
     rows = gate.filter_visible(Answer.objects.filter(fill=None, collection__closed_at=None), viewer, "list")
     return rows.none() if viewer.can_somewhere(COLLECT_PERMISSION) else rows
 

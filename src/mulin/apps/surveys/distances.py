@@ -43,7 +43,7 @@ def _get_survey_period(span: MonthRange) -> tuple[str, date, date] | None:
 
 
 def _find_answer_bursts(came: Sequence[tuple[str, datetime]]) -> set[int]:
-    """Return the indices of the forms that arrived in an hour with too many from the same source."""
+    """Return the indices of questionnaires that arrived in an hour with too many from one worker or place."""
     sources, found = defaultdict(list), set[int]()
     for at in sorted(range(len(came)), key=lambda at: came[at][1]):
         sources[came[at][0]].append(at)
@@ -55,7 +55,7 @@ def _find_answer_bursts(came: Sequence[tuple[str, datetime]]) -> set[int]:
 
 
 def _list_sampled_cases(survey: Survey) -> list[tuple[CountedAnswer | None, Observation]]:
-    """Return each sampled household's answers, if any, with its case for the indicators."""
+    """Return each sampled household's answers, if any, with its observation for the yearly indicators."""
     rows = (
         survey_queries.list_valid_answers(survey).exclude(stratum="").order_by("uuid")
     )  # as in `weight_sample_answers`

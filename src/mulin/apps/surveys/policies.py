@@ -16,7 +16,7 @@ class SurveyPolicy:
     """The access policy for surveys: public once opened, prepared by those who run surveys at the place."""
 
     def visible(self, rows: QuerySet[Survey], viewer: Viewer, purpose: str) -> QuerySet[Survey]:
-        """Return opened surveys; for `desk` those the viewer works on, for `export` published ones they run."""
+        """Return opened surveys; for staff pages those the viewer works on, for export published ones they run."""
         if purpose == "export":
             return rows.filter(viewer.build_scope_filter("survey.run"), state=Survey.State.PUBLISHED)
         if purpose == "desk":

@@ -27,7 +27,7 @@ FINDING_TEXTS = {
 
 
 def _verify_ledger() -> Iterator[int | Finding]:
-    """Audit the ledger from its first row with the engine's auditor, and compare it with the anchored head."""
+    """Audit the time-bank ledger from its first row, and compare it with the hash anchored in the register."""
     store = ledger_store.open_ledger_store()
     rows = list(store.rows())
     for found in audit(rows, store.accounts(), store.head()):

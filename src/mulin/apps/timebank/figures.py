@@ -26,7 +26,7 @@ def _sum_hours_given(place: str, since: date, until: date) -> int | None:
 
 
 def register_figures() -> None:
-    """Register the hours figure, and credited helpers as participants."""
+    """Register the statistic of volunteer hours, and count credited helpers as participating residents."""
     helped = Help.objects.filter(state=Help.State.CREDITED).values_list("helper", flat=True)
     participation.register("timebank", lambda span: helped.filter(**span.build_range_lookups("ended")))
     figures.register(QuotableFigure("hours", _("邻里互相帮忙的小时"), _sum_hours_given))

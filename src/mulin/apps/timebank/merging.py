@@ -42,7 +42,7 @@ def _merge_cards(work: MergeContext) -> None:
 
 
 def _find_both_accounts(work: MergeContext) -> tuple[Account, Account] | None:
-    """Return the accounts of both merged records, or None unless both have one."""
+    """Return the time-bank accounts of two merged person records, or None unless both have one."""
     numbers = dict(Holder.objects.filter(person__in=(work.kept, work.other)).values_list("person", "account"))
     if len(numbers) != 2:
         return None
@@ -63,7 +63,7 @@ def _post_merge_transfer(work: MergeContext, source: Account, target: Account, m
 
 
 def _split_merged_cards(work: MergeContext) -> None:
-    """Return the minutes that a merge transferred to the other card, as far as they have not been spent."""
+    """Transfer back the minutes that a merge moved between two time-bank cards, as far as they are unspent."""
     cards = _find_both_accounts(work)
     if cards is None:
         return

@@ -102,7 +102,7 @@ def _describe_thanks(span: NewsPeriod) -> Iterator[str]:
 
 
 def _describe_ledger_head() -> Iterator[str]:
-    """Yield a sentence with the ledger's head, by which a reader who keeps the paper can detect a rewrite."""
+    """Yield a sentence with the ledger's latest hash, by which a newspaper reader can later detect a rewrite."""
     end = find_anchored_head()
     if end:
         day = format_chinese_date(end.day)

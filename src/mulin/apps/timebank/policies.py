@@ -16,14 +16,14 @@ class HelpPolicy:
     """Access to help records: the helper, the recipient, and the time-bank workers of the place."""
 
     def visible(self, rows: QuerySet[Help], viewer: Viewer, purpose: str) -> QuerySet[Help]:
-        """Filter help for a viewer; the purpose `desk` is for workers only, any other includes both parties."""
+        """Filter help records for a viewer: workers only on staff pages (`desk`), else also helper and recipient."""
         keeping = viewer.build_scope_filter(MANAGE_HOURS_PERMISSION)
         if purpose == "desk" or not viewer.person:
             return rows.filter(keeping)
         return rows.filter(keeping | Q(helper__uuid=viewer.person) | Q(served__uuid=viewer.person))
 
     def may(self, viewer: Viewer, verb: str, row: Help) -> bool:
-        """Allow both parties to read a help; anything else needs the time-bank permission at its place."""
+        """Allow helper and recipient to read a help record; anything else needs the local time-bank permission."""
         if viewer.can(MANAGE_HOURS_PERMISSION, row.place_path):
             return True
         own = {str(person.uuid) for person in (row.helper, row.served) if person is not None}
@@ -34,7 +34,7 @@ class CardOwnerPolicy:
     """Access to accounts and applications: their owner, and the time-bank workers of the place."""
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
-        """Filter rows for a viewer; the purpose `desk` is for workers only, any other includes the owner."""
+        """Filter accounts or applications for a viewer: workers only on staff pages (`desk`), else also the owner."""
         keeping = viewer.build_scope_filter(MANAGE_HOURS_PERMISSION)
         if purpose == "desk" or not viewer.person:
             return rows.filter(keeping)

@@ -27,7 +27,7 @@ def export_card_rows(rows: QuerySet[Holder]) -> Iterator[tuple[object, ...]]:
 
 
 def export_help_rows(rows: QuerySet[Help]) -> Iterator[tuple[object, ...]]:
-    """Yield a header and one row per help: helper, recipient, service and minutes."""
+    """Yield a header and one row per session of help: helper, recipient, service and minutes."""
     yield "谁去帮", "帮谁", "帮什么忙", "社区", "约在", "开始", "结束", "几分钟", "到哪一步"
     for row in rows.iterator(chunk_size=500):
         times = row.planned_from, row.began, row.ended

@@ -83,7 +83,7 @@ def _select_open_settlements(viewer: Viewer, _now: datetime) -> QuerySet[Clearin
 
 
 def _select_oldest_unreported_help(viewer: Viewer, now: datetime) -> QuerySet[Help]:
-    """Return only the oldest unreported help as the task, because all are reported together."""
+    """Return only the oldest help not yet in the national volunteer system, as one task covers them all."""
     return Help.objects.filter(
         pk__in=helps.select_unreported_help(viewer, start_of_day(to_local_date(now))).values("pk")[:1]
     )

@@ -39,7 +39,7 @@ def _verify_matters() -> Iterator[int | Finding]:
 
 
 def _verify_voices() -> Iterator[int | Finding]:
-    """Check that no voice is lost: heard = waiting + linked + answered + referred + withdrawn + entered by mistake.
+    """Check that every report received is waiting, linked, answered, referred, withdrawn or entered by mistake.
 
     This is promise 1. Each state needs its evidence: a link, or the entry that records it.
     """

@@ -44,7 +44,7 @@ def _list_overdue_matters(viewer: Viewer, now: datetime) -> QuerySet[Matter]:
 
 
 def _list_unit_matters_in_phase(phase: Phase, viewer: Viewer, _now: datetime) -> QuerySet[Matter]:
-    """Return the matters that the viewer's units hold in a phase; none for staff, who have place tasks."""
+    """Return the viewer's units' matters in a phase; none for staff, who get these tasks by place instead."""
     if viewer.grants or not viewer.groups:
         return Matter.objects.none()
     return Matter.objects.filter(holder__uuid__in=viewer.groups, phase=phase)

@@ -71,7 +71,7 @@ def _measure_left_waiting(span: MonthRange) -> Iterator[Observation]:
 
 
 def register_distances() -> None:
-    """Register the voice indicators, and count speakers as participating residents."""
+    """Register the indicators on residents' reports, and count their authors as participating residents."""
     participation.register("voice", lambda span: _list_voices_heard(span).values_list("speaker", flat=True))
     indicator_definitions.register(
         IndicatorDefinition(

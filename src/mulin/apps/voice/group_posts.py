@@ -18,7 +18,7 @@ from mulin.core.records.models import Thread
 
 
 def build_group_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
-    """Yield the post for a thread's matter or, for a voice, a receipt without words, name or secret."""
+    """Yield the group-chat post for a matter or, for a report, a receipt without its text, name or secret."""
     matter = find_matter_by_number(thread.number)
     if matter is None:
         yield from map(_build_receipt_post, Voice.objects.select_related("thread").filter(thread=thread))
@@ -51,6 +51,6 @@ def _build_receipt_post(voice: Voice) -> GroupPost:
 
 
 def register_group_posts() -> None:
-    """Register the post builder for voice and matter threads, since the first becomes the second."""
+    """Register the group-chat post builder for reports and for matters, since a report can become a matter."""
     group_posts.register("voice", build_group_posts)
     group_posts.register("matter", build_group_posts)

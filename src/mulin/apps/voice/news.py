@@ -168,7 +168,7 @@ def _to_deadline_day(end: datetime | None) -> date | None:
 
 
 def _build_overdue_and_new_pieces(span: NewsPeriod) -> Iterator[Story]:
-    """Yield one piece that lists overdue matters and one that lists newly opened ones."""
+    """Yield one newspaper article that lists overdue matters and one that lists newly opened ones."""
     today = to_local_date(span.until)
     running = Matter.objects.filter(place_path__below=span.path, phase__in=[*LIVE]).select_related("holder", "thread")
     late = running.filter(due_at__lte=span.until).order_by("due_at", "pk")

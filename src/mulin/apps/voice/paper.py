@@ -137,7 +137,7 @@ def build_coded_paper_form(request: HttpRequest, sheet: Sheet) -> typeset.Form:
 
 
 def build_receipt_disclosure(slips: Sequence[Receipt]) -> Disclosure:
-    """Return the disclosure record of the people named on a run of printed receipts."""
+    """Return what the access log records about the people named on a run of printed receipts."""
     return build_speaker_disclosure([slip.voice for slip in slips], gettext_noop("打印民声回执"), field="address")
 
 

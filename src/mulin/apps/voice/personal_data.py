@@ -109,7 +109,7 @@ def shred_texts(texts: Sequence[SealedVoiceText], *, by: Viewer, now: datetime) 
 
 
 def _list_calls_with_sole_speaker_flag(voices: Sequence[Voice]) -> list[tuple[CallRequest, bool]]:
-    """Return the call requests in these voices' matters, each with whether the matter has no other voices."""
+    """Return the call requests in these reports' matters, each with whether the matter has no other reports."""
     mine = [voice.pk for voice in voices]
     rows = (
         _list_call_requests(mine)
@@ -239,7 +239,7 @@ def _erase_person_voices(person: Person, by: Viewer, now: datetime) -> ErasureRe
 
 
 def register_voice_unlinker(model: str, untie: Callable[[Voice], None]) -> None:
-    """Register how another app's model unlinks itself from an erased voice; this section then covers that model."""
+    """Register how another app's model unlinks itself from an erased report, so that erasure covers that model."""
     _unties.add(model, untie)
     register_personal_data()
 

@@ -68,7 +68,7 @@ class SheetPolicy:
         return rows.filter(viewer.build_scope_filter("voice.record"))
 
     def may(self, viewer: Viewer, verb: str, row: Sheet) -> bool:  # noqa: ARG002
-        """Return whether the viewer may record voices there, which covers both printing and typing in."""
+        """Return whether the viewer may record reports at a paper form's place, and so print it and type it in."""
         return viewer.can("voice.record", row.place_path)
 
 
@@ -78,7 +78,7 @@ def list_viewer_commitments(viewer: Viewer, row: Matter) -> QuerySet[Commitment]
 
 
 def _may_answer_matter(viewer: Viewer, row: Matter) -> bool:
-    """Return whether the viewer belongs to the matter's holder or is a local worker who may act for it."""
+    """Return whether the viewer belongs to a matter's responsible unit or is a local worker who may act for it."""
     return str(row.holder.uuid) in viewer.groups or viewer.can("matter.open", row.place_path)
 
 
@@ -125,7 +125,7 @@ class MatterPolicy:
         return rows
 
     def may(self, viewer: Viewer, verb: str, row: Matter) -> bool:
-        """Allow `read` to everybody, and `answer`, `owe`, `take`, `reply` and `work` to those involved."""
+        """Let everybody read a matter; only those involved may answer, deliver, take over, reply or work on it."""
         way = _MATTER_PERMISSIONS.get(verb)
         return verb == "read" or (way(viewer, row) if way else viewer.can(verb, row.place_path))
 

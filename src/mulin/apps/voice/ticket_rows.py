@@ -111,5 +111,5 @@ def list_ticket_rows(query: RowQuery) -> list[SourceRow]:
 
 
 def register_ticket_rows() -> None:
-    """Register hotline tickets as a source of rows for filling in sheets."""
+    """Register hotline tickets as a source of rows for filling in spreadsheets."""
     row_sources.register(RowSource("hotline", _("热线工单"), "voice.read", COLUMNS, "ticket", list_ticket_rows))

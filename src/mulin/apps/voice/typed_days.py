@@ -29,7 +29,7 @@ HEARD: dict[str, tuple[str, Text]] = {"heard": ("heard_at", _("反映日期"))}
 
 
 def _list_correctable_heard_date(voice: Voice) -> list[CorrectableDate]:
-    """Return a voice's heard date as correctable, unless the resident submitted the voice directly."""
+    """Return the day a report was received as a correctable date, unless the resident submitted it directly."""
     typed = voice.by_another_hand and voice.state not in Voice.GONE
     return list(list_entry_dates(load_thread_entries(voice.thread), HEARD)) if typed else []
 
@@ -46,7 +46,7 @@ def _list_petition_days(row: Petition) -> list[CorrectableDate]:
 
 
 def _sync_petition_dates(row: Petition, was: Mapping[str, Any], writer: RegisterWriter) -> None:
-    """Recompute a petition's dates after a correction; its deadlines count from the day it was heard."""
+    """Recompute a petition's dates after a correction; its deadlines count from the day it was received."""
     voice = row.voice
     _sync_heard_date(voice, was, writer)
     for day in list_entry_dates(load_thread_entries(voice.thread), {petition.RECEIVED: ("on", _("收到日期"))}):

@@ -16,7 +16,7 @@ from mulin.core.records.models import Chain, Day, Entry
 
 
 def _verify_access_log() -> Iterator[int | Finding]:
-    """Verify each seal against its rows, the chain from its start, and the chain heads stored with each day."""
+    """Verify the access log's hourly hashes against their rows, their chain, and the hashes stored each day."""
     head, seq, last_id = canon.GENESIS, 0, 0
     heads = {0: canon.GENESIS}
     removed = _load_seal_deletion_times()

@@ -39,7 +39,7 @@ def list_own_subject_uuids(viewer: Viewer) -> list[UUID]:
 
 
 class AccessLogPolicy:
-    """Access to the access log: the person concerned, and administrators of the whole street."""
+    """Access to the access log: the person concerned, and administrators of the whole sub-district."""
 
     def visible(self, rows: QuerySet[Look], viewer: Viewer, purpose: str) -> QuerySet[Look]:  # noqa: ARG002
         if _is_street_administrator(viewer):
@@ -52,18 +52,18 @@ class AccessLogPolicy:
 
 
 class ApiKeyPolicy:
-    """Access to API keys: administrators of the whole street."""
+    """Access to API keys: administrators of the whole sub-district."""
 
     def visible(self, rows: QuerySet[ApiKey], viewer: Viewer, purpose: str) -> QuerySet[ApiKey]:  # noqa: ARG002
         return rows if _is_street_administrator(viewer) else rows.none()
 
     def may(self, viewer: Viewer, verb: str, row: ApiKey) -> bool:  # noqa: ARG002
-        """Allow a street-wide administrator to read, create and revoke API keys."""
+        """Allow an administrator of the whole sub-district to read, create and revoke API keys."""
         return _is_street_administrator(viewer)
 
 
 def _is_street_administrator(viewer: Viewer) -> bool:
-    """Return whether the viewer manages access for the whole street; access log rows have no place."""
+    """Return whether the viewer manages access for the whole sub-district; access log rows have no place."""
     return any(grant.verb == "access.manage" and grant.path.count("/") <= 1 for grant in viewer.grants)
 
 

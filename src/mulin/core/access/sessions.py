@@ -110,7 +110,7 @@ def get_idle_timeout_seconds(request: HttpRequest) -> int:
 
 
 def is_privileged_session(request: HttpRequest, login: Login) -> bool:
-    """Return whether roles and units count in this session: never after card sign-in; for staff, after TOTP."""
+    """Return whether the session may use its roles and units: never after card sign-in; staff need TOTP."""
     if request.session.get(SIGN_IN_METHOD_KEY) == CARD:
         return False
     if login.kind != Login.Kind.STAFF or settings.MULIN_MODE == "demo":
@@ -124,7 +124,7 @@ def _get_last_seen_cookie_name() -> str:
 
 
 def _build_last_seen_values(request: HttpRequest, moment: int) -> list[str]:
-    """Return the last-seen cookie value bound to the session, under the current and then former keys."""
+    """Return the session's last-request cookie value, signed with the current and then each former key."""
     return [f"{moment}.{mac}" for mac in tokens.compute_macs_for_all_keys("seen", request.session.session_key or "")]
 
 

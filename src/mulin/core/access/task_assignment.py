@@ -87,7 +87,7 @@ def _list_held_roles(staff: Container[str], today: date) -> list[_HeldRole]:
 
 
 def _find_default_assignee(verb: str, place: str, posts: Sequence[_HeldRole], viewer: Viewer) -> str:
-    """Return the permitted login nearest to a place with the widest role, preferring a stand-in."""
+    """Return a task's default assignee: the nearest permitted login with the widest role, or its stand-in."""
     place = place or min((grant.path for grant in viewer.grants if verb in {"", grant.verb}), key=len, default="")
     able = (post for post in posts if place.startswith(post.path) and (not verb or verb in post.verbs))
     best = max(able, key=lambda post: (len(post.path), len(post.verbs), post.stands_in, -post.since), default=None)
@@ -95,7 +95,7 @@ def _find_default_assignee(verb: str, place: str, posts: Sequence[_HeldRole], vi
 
 
 def _find_grid_worker(verb: str, place: str, worker: str, posts: Sequence[_HeldRole]) -> str:
-    """Return the stand-in of a grid's worker, or else the worker, if permitted there today; otherwise ""."""
+    """Return a neighbourhood grid's worker, or preferably their stand-in, if permitted today; otherwise ""."""
     able = [post for post in posts if place.startswith(post.path) and (not verb or verb in post.verbs)]
     worker_posts = {post.since for post in able if post.login == _normalize_login_ref(worker)}
     return next(

@@ -32,7 +32,7 @@ _TODAY = {stored: label for label, stored in MOVED.items()}
 
 
 def get_stored_label(model: type[Model]) -> str:
-    """Return the label under which stored data names a model."""
+    """Return the model label (app and model name) by which stored data refers to a Django model."""
     label = str(model._meta.label)  # noqa: SLF001 - Django's documented options
     return MOVED.get(label, label)
 

@@ -19,7 +19,7 @@ class Below(Lookup):  # type: ignore[type-arg]
     lookup_name = "below"
 
     def as_sql(self, compiler: Any, connection: Any) -> tuple[str, Any]:
-        """Compile the prefix test: a byte range on SQLite for paths below the street, otherwise LIKE."""
+        """Compile the path-prefix lookup to SQL: a byte range on SQLite below the street level, otherwise LIKE."""
         path = self.rhs
         if connection.vendor != "sqlite" or not isinstance(path, str) or path.count("/") < 2 or path[-1] != "/":
             return StartsWith(self.lhs, path).as_sql(compiler, connection)

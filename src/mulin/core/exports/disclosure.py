@@ -44,19 +44,19 @@ def iter_column_uuids(rows: QuerySet[Any], *columns: str | Expression) -> Iterat
 
 
 def attach_disclosure(response: AnyResponse, discloses: Disclosure) -> AnyResponse:
-    """Attach a disclosure declaration to a response and return the response."""
+    """Attach to a response the declaration of whose personal data it exports, and return the response."""
     vars(response)["disclosure"] = discloses
     return response
 
 
 def find_disclosure(response: HttpResponseBase) -> Disclosure | None:
-    """Return the disclosure declared on a response, or None for an ordinary page."""
+    """Return a response's declaration of whose personal data it exports, or None for an ordinary page."""
     found: Disclosure | None = vars(response).get("disclosure")
     return found
 
 
 def mark_as_download(response: AnyResponse, name: str, *, discloses: Disclosure, inline: bool = False) -> AnyResponse:
-    """Give a response a file name and a disclosure declaration; `inline` lets the browser show the file."""
+    """Give a response a file name and declare whose personal data it holds; `inline` shows it in the browser."""
     response["Content-Disposition"] = content_disposition_header(not inline, name) or "attachment"
     return attach_disclosure(response, discloses)
 

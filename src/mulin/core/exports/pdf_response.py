@@ -34,14 +34,14 @@ def register_theme_provider(dresser: Callable[[str], typeset.Look | None]) -> No
 
 
 def find_print_theme(path: str) -> typeset.Look | None:
-    """Return the colours and logo for paper from a place, or None for Mulin's own."""
+    """Return the colours and logo for documents printed for a place, or None to use Mulin's default theme."""
     return next((found for dresser in _theme_providers.values() if path and (found := dresser(path))), None)
 
 
 def typeset_with_local_theme(
     kind: DocumentKind, data: typeset.Piece | Sequence[typeset.Piece], place_path: str
 ) -> typeset.Sheet:
-    """Typeset a sheet in the theme of the place's community, if it has chosen one."""
+    """Typeset a printable document in the colours and logo of the place's community, if it has chosen any."""
     look = find_print_theme(place_path)
     return typeset.sheet(kind, data, look=look) if look else typeset.sheet(kind, data)
 

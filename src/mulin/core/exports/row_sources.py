@@ -21,7 +21,7 @@ Value = str | int | bool | date | None
 
 @dataclass(frozen=True)
 class SourceColumn:
-    """One column of a row source; `headings` are the Chinese names that spreadsheets use for it.
+    """One column of the data an app offers for spreadsheets; `headings` are its Chinese column titles.
 
     A text is written in Chinese, a truth value as the sheet spells yes and no, and None leaves the cell empty. An
     `optional` column is not reported where it is empty. A `private` one is masked in the preview and for the wall.
@@ -36,7 +36,7 @@ class SourceColumn:
 
 @dataclass(frozen=True)
 class SourceRow:
-    """One row of a row source; `label` and `url` name it on the page, and `people` are the residents it concerns."""
+    """One row an app offers for spreadsheets, with its label and URL and the residents whom it concerns."""
 
     label: str
     url: str
@@ -46,7 +46,7 @@ class SourceRow:
 
 @dataclass(frozen=True)
 class RowQuery:
-    """A request for a source's rows at a place: those with the `keys`, or else those between two days."""
+    """A query for an app's spreadsheet rows at a place, either by their keys or between two dates."""
 
     viewer: Viewer
     path: str
@@ -57,7 +57,7 @@ class RowQuery:
 
 @dataclass(frozen=True)
 class RowSource:
-    """A source of spreadsheet rows, for holders of the permission `verb`; existing rows are matched by `key`.
+    """An app's provider of spreadsheet rows, open to users with the permission `verb`; rows match by `key`.
 
     `list_rows` passes the gate and returns the rows in their order. `field` names them in the access log.
     """
@@ -80,5 +80,5 @@ def register(source: RowSource) -> None:
 
 
 def list_row_sources(viewer: Viewer) -> list[RowSource]:
-    """Return the row sources that the viewer may use for at least one place."""
+    """Return the providers of spreadsheet rows that the viewer may use for at least one place."""
     return [source for source in _SOURCES.values() if viewer.can_somewhere(source.verb)]

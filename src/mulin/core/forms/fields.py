@@ -121,7 +121,7 @@ class DayField(PlannedDateMixin, forms.DateField):
 
 
 class _TimeReadbackField(_ParsedField, ReadbackField):
-    """A field with a time of day, which asks to confirm a time typed in words or a new time before dawn."""
+    """A time field that asks the user to confirm a time typed in words, or a newly entered time before dawn."""
 
     def clean(self, value: Any) -> Any:
         """Return the cleaned time, once the user has been shown how it was parsed."""
@@ -293,11 +293,11 @@ class TokenForm(forms.Form):
 
 
 class TickedKeysField(forms.MultipleChoiceField):
-    """Checkboxes whose keys the action validates, because the choices may have changed since the page loaded."""
+    """A checkbox field that leaves validation to the action, as the choices may have changed since page load."""
 
     widget = forms.CheckboxSelectMultiple
     LONGEST = 80
 
     def valid_value(self, value: str) -> bool:
-        """Accept any key of a possible length."""
+        """Accept any submitted checkbox value that does not exceed the maximum length."""
         return len(value) <= self.LONGEST

@@ -32,7 +32,7 @@ class ReadbackBoundField(forms.BoundField):
 
 
 class ReadbackField(forms.Field):
-    """A form field that can ask to confirm its parsed value, which a subclass words in `describe`."""
+    """A form field that can ask the user to confirm how the input was parsed, as worded by `describe`."""
 
     bound: ReadbackBoundField | None = None
 

@@ -209,7 +209,7 @@ def appoint_to_office(
 
 
 def end_office(*, office: Office, by: Viewer, now: datetime, on: date | None = None) -> Office:
-    """End an office early, or end one that had no fixed term; by default today."""
+    """End a person's term of office early, or end one that had no fixed end; by default today."""
     require_permission_at(by, "places.edit", office.group.place_path)
     day = on or to_local_date(now)
     require_plausible_year(day)
@@ -252,7 +252,7 @@ def appoint_without_overlap(
 
 
 def delete_mistaken_office(*, office: Office, by: Viewer, now: datetime) -> None:
-    """Delete an office entered by mistake; one that began before today or is referenced can only be ended."""
+    """Delete a term of office entered by mistake; one begun before today or referred to can only be ended."""
     require_permission_at(by, "places.edit", office.group.place_path)
     with transaction.atomic():
         used = any(

@@ -38,7 +38,7 @@ def are_living_together(one: Person | None, other: Person | None) -> bool:
 
 
 def require_eligible_for_office(group: Group, person: Person | None, day: date, until: date | None = None) -> None:
-    """Refuse a minor, a departed person, a committee member's near relative, or a non-member of the branch."""
+    """Refuse for office a minor, a departed person, a committee member's near kin, or a branch's non-member."""
     if person is None or group.kind not in ELECTED:
         return
     why = describe_ineligibility(person, day)

@@ -26,7 +26,7 @@ def _build_party_member_match(reading: facts.FactContext) -> facts.ConditionMatc
 
 
 def register_facts() -> None:
-    """Register the resident facts Party member (党员) and political status (政治面貌)."""
+    """Register the filterable resident attributes Party member (党员) and political status (政治面貌)."""
     facts.register(
         facts.Fact(
             "party",

@@ -40,7 +40,7 @@ def build_office_vacancy_key(group: Group, title: str) -> str:
 
 
 def _list_active_offices(now: datetime) -> QuerySet[Office]:
-    """Return the offices that can still be ended.
+    """Return the terms of office that can still be ended.
 
     An office lasts at least until the day after its first; `filter_offices_held_on` omits a departed holder sooner.
     """

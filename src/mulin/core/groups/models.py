@@ -37,7 +37,7 @@ class EscalationLevel(models.IntegerChoices):
 
 
 class Group(models.Model):
-    """An organisation; `answers` marks a unit that can own a commitment, `level` its rank in escalation."""
+    """An organisation; `answers` says it can be responsible for matters, `level` is its rank in escalation."""
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     key = models.CharField(max_length=60, unique=True)

@@ -23,12 +23,12 @@ NAMES = NameTranslator("mulin.groups-in-english", Group.objects.all)
 
 
 def list_responsible_units() -> QuerySet[Group]:
-    """Return every group that can own a commitment today."""
+    """Return every organisation that can today be made responsible for resolving a matter."""
     return Group.objects.filter(answers=True, ended_on=None)
 
 
 def list_units_for_place(path: str) -> list[Group]:
-    """Return the units responsible at a place: committee and property manager first, the street's last.
+    """Return a place's responsible organisations: committee and property manager first, sub-district's last.
 
     A unit of one compound is left out for another; for a whole community all of its units are returned.
     """

@@ -56,7 +56,7 @@ def choose_localized_name(name: str, english: str) -> str:
 
 
 class NameTranslator:
-    """A cached translator of rows' Chinese names, as copied into the register and other columns.
+    """A cached Chinese-to-English translator for rows' names that were copied into entries or other columns.
 
     A name stays as written if it has no English, or if two rows of that name differ in English.
     """

@@ -142,7 +142,7 @@ def find_latest_stored_month(today: date) -> date | None:
 
 
 def _index_visible_values(rows: Iterable[Measured]) -> dict[str, dict[str, tuple[int, int, int | None]]]:
-    """Return the values that readers see, by indicator and place, taking the latest recount of each."""
+    """Return the displayed indicator values by indicator and place, taking the latest recount of each."""
     found = {}
     for (key, _turn), some in groupby(
         sorted(rows, key=lambda row: (row.key, row.turn)), lambda row: (row.key, row.turn)

@@ -61,7 +61,7 @@ class IndicatorCell(NamedTuple):
 
 @dataclass
 class IndicatorCount:
-    """One indicator at all places, for a month or a sum of months; `again` is a later recount that differed."""
+    """One indicator's values at all places for one or more months; `again` is a later recount that differed."""
 
     month: date
     version: int
@@ -129,6 +129,7 @@ class IndicatorHistory:
 
     @cached_property
     def _places(self) -> list[Place]:
+        """Return the sub-district, its communities and their residential compounds."""
         return list(Place.objects.filter(kind__in=[Kind.STREET, *COMMUNITIES, Kind.COMPOUND]).defer("shape"))
 
     @cached_property
@@ -183,7 +184,7 @@ class IndicatorHistory:
         return bool(sizes) and (sizes[1] - sizes[0]) * BOUNDARY_CHANGE_DIVISOR > sizes[1]
 
     def compute_suppressed_places(self, one: IndicatorDefinition, count: IndicatorCount) -> set[str]:
-        """Return the places to hide: those under ten people, and enough others to defeat subtraction."""
+        """Return the places whose values are hidden: those under ten people, and others that would reveal them."""
         top, living = self.top.path, self._find_nearest_population(count.month)
 
         def compute_smallest_group(good: int, n: int) -> int:
@@ -191,7 +192,7 @@ class IndicatorHistory:
             return min(part for part in (good, n - good) if part) if n and one.shape is Aggregation.ASKED else n
 
         def compute_group_sizes(places: Iterable[str], beside: Iterable[str] = ()) -> dict[str, int]:
-            """Return the smallest group of each place, and under "" that of the remainder of the total."""
+            """Return the size of each place's smallest counted group of people; key "" is the rest of the total."""
             cells = {place: count[place] for place in places}
             named = [*cells.values(), *(count[place] for place in beside)]
             rest = compute_smallest_group(
@@ -224,7 +225,7 @@ class IndicatorHistory:
         return found - {""}
 
     def list_monthly_counts(self, one: IndicatorDefinition, place: str) -> list[tuple[IndicatorCount, bool]]:
-        """Return each stored month, latest first, and whether it may be shown; summed months mask each other."""
+        """Return an indicator's months, latest first, and whether each may be shown; summed ones hide each other."""
         counts = list(reversed(self.counts[one.key].values()))
         found = {
             str(it.month)

@@ -74,7 +74,7 @@ def list_meeting_arrangements(now: datetime) -> Iterator[Arrangement]:
 
 
 def register_room_watch() -> None:
-    """Register the watch for meetings whose room becomes unavailable."""
+    """Register the check that finds upcoming meetings whose room has become unavailable."""
     arrangement_checks.register(
         arrangement_checks.ArrangementWatch(
             "meetings.setback", _("调整受影响的会议"), "meeting.call", list_meeting_arrangements

@@ -35,7 +35,7 @@ class AgendaTopics:
 
 @dataclass(frozen=True)
 class Recipient:
-    """A person or unit to notify; with `follows_matter` they already hear of the matter's own entries."""
+    """A person or unit to notify of a meeting; `follows_matter` means they already get the matter's updates."""
 
     draft: Addressee
     app: str = direct_recipients.APP

@@ -14,7 +14,7 @@ DRAFT_MEETING_KINDS = (Meeting.Kind.COLLECTIVE, Meeting.Kind.OWNERS)
 
 @dataclass(frozen=True)
 class DraftProposal:
-    """The motion that a draft puts to a meeting.
+    """The motion by which a draft document is put to a meeting's vote.
 
     `subject` is a key of `rules.powers.SUBJECTS`; `duty` is the task that arises once the motion passes.
     """
@@ -36,7 +36,7 @@ class DraftNextStep:
 
 @dataclass(frozen=True)
 class DraftSource:
-    """An app's lookups for drafts: `find` takes a draft's register number, `follow` that of a resolution."""
+    """An app's two lookups for draft documents: by the draft's register number, and by its resolution's."""
 
     find: Callable[[str], DraftProposal | None]
     follow: Callable[[str], DraftNextStep | None]
@@ -46,19 +46,19 @@ _sources: Registry[str, DraftSource] = Registry()
 
 
 def register(name: str, source: DraftSource) -> None:
-    """Register an app's source of drafts for meetings to decide."""
+    """Register an app's provider of draft documents on which meetings decide."""
     _sources.add(name, source)
 
 
 def find_undecided_draft(kind: str, number: str) -> DraftProposal | None:
-    """Return the undecided draft that an agenda item of this kind of meeting is about."""
+    """Return the draft document, not yet voted on, that an agenda item of this kind of meeting is about."""
     if kind not in DRAFT_MEETING_KINDS or not number:
         return None
     return next(filter(None, (source.find(number) for source in _sources.values())), None)
 
 
 def find_draft_next_step(kind: str, resolution: str) -> DraftNextStep | None:
-    """Return the next step for the draft that a resolution of this kind of meeting decided."""
+    """Return the next step for the draft document that a resolution of this kind of meeting decided."""
     if kind not in DRAFT_MEETING_KINDS:
         return None
     return next(filter(None, (source.follow(resolution) for source in _sources.values())), None)

@@ -15,7 +15,7 @@ from mulin.core.refusals import Refusal
 
 
 def _refuse_duplicate_seats(work: MergeContext) -> None:
-    """Refuse a merge that would give one person two seats in a running or upcoming meeting."""
+    """Refuse to merge two person records if one person would attend a running or upcoming meeting twice."""
     coming = Listed.objects.exclude(meeting__state__in=[*HELD_STATES, Meeting.State.CANCELLED])
     both = coming.filter(person=work.other, meeting__in=coming.filter(person=work.kept).values("meeting"))
     if title := both.values_list("meeting__title", flat=True).first():

@@ -179,7 +179,7 @@ class Objection(models.Model):
 
 
 class ProcedureVersion(models.Model):
-    """One dated version of a procedure, with its figures and their sources as canonical JSON.
+    """One dated version of a meeting procedure, with its rule values and the basis of each as canonical JSON.
 
     A row without a `kind` holds the rules of an app; see `rule_kinds.py`.
     """
@@ -201,7 +201,7 @@ class ProcedureVersion(models.Model):
 
 
 class LocalFigures(models.Model):
-    """One community's overrides of the sub-district's procedure, from a given day until its next row.
+    """One community's overrides of the sub-district's meeting procedure, from a given day until its next row.
 
     `figures` and `sources` are canonical JSON by the figure's name. The other figures follow the sub-district.
     """

@@ -18,7 +18,7 @@ from mulin.core.records.days import to_local_date
 
 
 def install_shipped_procedures(*, using: str, **_more: Any) -> None:
-    """Add missing procedures after a migration, and upgrade older editions from today on."""
+    """Add missing built-in meeting procedures after a migration, and upgrade older editions from today on."""
     rows, today = ProcedureVersion.objects.using(using), to_local_date(timezone.now())
     with transaction.atomic(using=using):
         stored = list(rows.order_by("starts_on"))

@@ -21,7 +21,7 @@ from mulin.core.registry import Registry
 
 @dataclass(frozen=True)
 class RuleKind:
-    """The functions that read, display and validate one kind of dated rules."""
+    """The functions that read, display and validate one kind of versioned rules, such as meeting procedures."""
 
     shipped: Mapping[str, Any]  # by code, which no other kind may use
     read: Callable[[Mapping[str, Any], Mapping[str, str]], Any]  # from facts and sources
@@ -48,12 +48,12 @@ _kinds: Registry[str, RuleKind] = Registry()
 
 
 def register(name: str, kind: RuleKind) -> None:
-    """Register an app's kind of dated rules."""
+    """Register an app's own kind of rules that are versioned by date, as meeting procedures are."""
     _kinds.add(name, kind)
 
 
 def list_app_rule_kinds() -> list[RuleKind]:
-    """Return the kinds of dated rules that apps have registered."""
+    """Return the kinds of date-versioned rules that apps have registered besides meeting procedures."""
     return list(_kinds.values())
 
 

@@ -91,7 +91,7 @@ def _load_contact_preferences(drafts: Iterable[Addressee]) -> dict[int, _Contact
 def _choose_channel_and_frequency(
     draft: Addressee, known: dict[int, _ContactPreference], now: datetime, *, awaited: bool = False
 ) -> tuple[str, str]:
-    """Choose an addressee's channel and frequency; an `awaited` message never gets the channel `none`."""
+    """Choose an addressee's channel and frequency; a message whose delivery an app awaits is never muted."""
     if draft.person is None:
         sought = awaited or draft.number.startswith(BY_NAME)  # a bare name has no receipt to look it up
         return (Channel.CALL if draft.phone else Channel.VISIT if sought else Channel.NONE), Pace.ONCE
@@ -133,7 +133,7 @@ def queue_notifications(
 
 
 def queue_individual_notifications(*, app: str, said: Sequence[tuple[Addressee, str, str]], now: datetime) -> int:
-    """Queue a separate subject and text for each addressee; return how many were queued."""
+    """Queue a separate notification, with its own topic and text, for each addressee; return how many."""
     return len(
         save_routed_notifications(
             [(draft, build_notification(app, draft, about, text)) for draft, about, text in said], now
@@ -170,7 +170,7 @@ def route_notifications(messages: Sequence[tuple[Addressee, Notification]], now:
 
 
 def save_routed_notifications(messages: Sequence[tuple[Addressee, Notification]], now: datetime) -> list[Notification]:
-    """Route notifications, save those whose recipients can and may be reached, and return them."""
+    """Set notifications' channels and times, save those whose recipients can and may be reached, return them."""
     route_notifications(messages, now)
     rows = [row for _draft, row in messages if row.way != Channel.NONE]
     for row in rows:
@@ -282,7 +282,7 @@ def mark_notifications_read(*, person: Person, said: str, by: Viewer, now: datet
 
 
 def close_pending_notifications(*, number: str, by: Viewer, now: datetime) -> None:
-    """Mark a number's pending notifications as delivered, because the recipient has already acted."""
+    """Mark the pending notifications for a register number as delivered, as the recipient has already acted."""
     rows = Notification.objects.filter(number=number)
     delivery_records.mark_pending_as_delivered(rows, outcome=Notification.Outcome.TOLD, by_ref=by.ref, now=now)
 

@@ -40,7 +40,7 @@ class AppointmentSubject:
 
 @dataclass(frozen=True)
 class DateChange:
-    """One date of a subject, before and after a change; None means that it does not take place.
+    """One date of a meeting, activity or visit, before and after a change; None means it does not take place.
 
     `in_doubt`: people were warned not to rely on `before`, so they are notified even if it holds again.
     """
@@ -63,7 +63,7 @@ class DateChangeNotice:
 
     @property
     def account(self) -> tuple[str, object]:
-        """Return the key shared by all notices of one subject and one person."""
+        """Return the key shared by all date notices to one person about one meeting, activity or visit."""
         return self.subject.about, self.draft.person.pk if self.draft.person else self.draft.number
 
 
@@ -143,7 +143,7 @@ def _add_slots_known_to_recipient(date: DateBelief, slots: Iterable[Slot | None]
 
 
 class _RecipientDates:
-    """The dates that one person has heard about one subject, and the messages still pending."""
+    """The dates one person has been told for one meeting, activity or visit, and the messages still pending."""
 
     def __init__(self, draft: Addressee, app: str, subject: AppointmentSubject) -> None:
         self.draft, self.app, self.subject = draft, app, subject
@@ -153,7 +153,7 @@ class _RecipientDates:
         self.changed = False
 
     def absorb_message(self, row: Notification) -> None:
-        """Merge one of the recipient's stored messages into this state; call it oldest first."""
+        """Add the dates in one stored message to what the recipient knows; call it for the oldest message first."""
         if row.outcome in DELIVERED_OUTCOMES:
             self.heard |= {key: date.holds for key, date in _load_date_beliefs(row).items()}
         elif row.done_at is None:
@@ -281,13 +281,13 @@ def _correct_superseded_message(row: Notification, now: datetime) -> None:
 
 
 def list_pending_date_messages(about: Collection[str]) -> QuerySet[Notification]:
-    """Return the undelivered date notifications about the given subjects."""
+    """Return the undelivered date-change notifications about the given meetings, activities or visits."""
     return _list_date_messages_about(about).filter(done_at=None)
 
 
 def cancel_pending_date_messages(
     about: Collection[str], *, now: datetime, people: Collection[Person] | None = None
 ) -> None:
-    """Cancel pending date notifications about subjects that have begun, or only those for `people`."""
+    """Cancel pending date-change notifications about events that have begun, or only those for `people`."""
     rows = list_pending_date_messages(about)
     (rows if people is None else rows.filter(person__in=people)).update(done_at=now, outcome=LAPSED)

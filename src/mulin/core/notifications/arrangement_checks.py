@@ -36,7 +36,7 @@ TIME_TO_HANDLE = timedelta(days=2)
 
 @dataclass(frozen=True)
 class Obstacle:
-    """The reason why an arrangement cannot be kept; without a `warning` for its people it is only a task."""
+    """The reason why a promised appointment cannot be kept; without a `warning` to send, it is only a task."""
 
     cause: Cause
     warning: MessageWording | None = None
@@ -69,7 +69,7 @@ class Arrangement:
 
 @dataclass(frozen=True)
 class ArrangementWatch:
-    """An app's source of arrangements to check; one that cannot be kept becomes a task for holders of `verb`.
+    """An app's provider of appointments to check; a blocked one is a task for staff with permission `verb`.
 
     `list_arrangements(now)` only reads, in a fixed number of queries.
     """
@@ -84,7 +84,7 @@ _watches: Registry[str, ArrangementWatch] = Registry()
 
 
 def register(watch: ArrangementWatch) -> None:
-    """Register an app's arrangements for checking, in `AppConfig.ready`."""
+    """Register an app's promised appointments and services, to be checked for obstacles, in `AppConfig.ready`."""
     _watches.add(watch.name, watch)
     kinds.register(SETBACK_KIND)
     tasks.register(
@@ -112,7 +112,7 @@ def _add_cause_label(task: tasks.Task, _today: date) -> tasks.Task:
 
 
 class SetbackPolicy:
-    """Policy for setbacks: open to holders of the watch's permission at the setback's place."""
+    """Access to blocked appointments (setbacks): open to staff with the app's chosen permission at the place."""
 
     def visible(self, rows: QuerySet[Setback], viewer: Viewer, purpose: str) -> QuerySet[Setback]:  # noqa: ARG002
         hers = Q(pk__in=[])
@@ -129,17 +129,17 @@ def register_setback_policy() -> None:
 
 
 def get_dependency_key(row: Model) -> DependencyKey:
-    """Return a row's model and primary key, as listed in an arrangement's `rests_on`."""
+    """Return a row's model and primary key, the form in which an appointment lists the rows it depends on."""
     return type(row), row.pk
 
 
 def format_setback_reference(key: str) -> str:
-    """Return the reference under which people are notified of an arrangement's setbacks."""
+    """Return the reference under which people are notified that an appointment cannot be kept."""
     return private_notices.format_arrangement_reference("BG", UUID(bytes=hashlib.sha256(key.encode()).digest()[:16]))
 
 
 def build_opening_hours_obstacle(title: str, room: str) -> Obstacle:
-    """Return the obstacle for a room no longer open at the time; it names no date, so it is sent once."""
+    """Return the obstacle that a room is closed at the booked time; its warning has no date, so is sent once."""
     text = f"“{title}”：{room}的开放时间改了，原定的时间可能不开门。去以前请先打电话问社区。"
     return Obstacle(
         Cause.ROOM_HOURS, MessageWording(text, ShortMessage("场地可能不开门，去以前请先打电话", title=title))
@@ -153,19 +153,19 @@ def build_opening_hours_all_clear(title: str, room: str) -> dict[str, MessageWor
 
 
 def list_all_arrangements(now: datetime) -> list[tuple[ArrangementWatch, Arrangement]]:
-    """Return the upcoming arrangements of every app, soonest first."""
+    """Return the upcoming appointments and services promised by every app, soonest first."""
     found = [(watch, one) for watch in _watches.values() for one in watch.list_arrangements(now)]
     return sorted(found, key=lambda pair: (pair[1].day, pair[1].title, pair[1].key))
 
 
 def list_dependent_arrangements(rows: Iterable[Model], now: datetime) -> list[tuple[ArrangementWatch, Arrangement]]:
-    """Return the arrangements that depend on any of the given rows."""
+    """Return the promised appointments and services that depend on any of the given database rows."""
     bases = set(map(get_dependency_key, rows))
     return [pair for pair in list_all_arrangements(now) if not bases.isdisjoint(pair[1].rests_on)]
 
 
 def check_arrangements(*, now: datetime, only: str = "", on: Model | None = None) -> list[Setback]:
-    """Check that each arrangement can be kept; open and close setbacks, notify people, return the new ones.
+    """Check that each promised appointment can be kept; update setbacks, notify people, return new setbacks.
 
     An action narrows it to `only` one watch and to what depends `on` the row it changed. It writes only what
     differs, so it is safe to repeat.
@@ -199,7 +199,7 @@ def _is_setback_outdated(row: Setback, one: Arrangement) -> bool:
 
 
 def _sync_setback_row(watch: ArrangementWatch, one: Arrangement, now: datetime) -> Setback | None:
-    """Create, update or delete an arrangement's setback; the row lock serialises requests and the scheduler."""
+    """Create, update or delete a blocked appointment's row; its lock serialises requests and the scheduler."""
     rows, today = Setback.objects.select_for_update(), to_local_date(now)
     if one.obstacle is None:
         if row := rows.filter(watch=watch.name, key=one.key).first():
@@ -236,7 +236,7 @@ def _list_invited_after_warning(warnings: list[Notification], link: str) -> set[
 
 
 def _diff_setback_messages(row: Setback, one: Arrangement) -> tuple[list[int], list[tuple[Addressee, Notification]]]:
-    """Return a setback's pending messages that are no longer true, and the unsaved ones that are missing."""
+    """Return a blocked appointment's pending messages that are no longer true, and the missing ones, unsaved."""
     warning = one.obstacle.warning if one.obstacle else None
     wording, about = warning or one.all_clear_after.get(row.cause, one.all_clear), format_setback_reference(one.key)
     messages = list(Notification.objects.filter(about=about).order_by("pk"))
@@ -285,7 +285,7 @@ def _sync_setback_messages(row: Setback, one: Arrangement, now: datetime) -> Non
 
 
 def mark_setback_handled(*, setback: Setback, by: Viewer, now: datetime) -> None:
-    """Take an arrangement's setback off the task list although its cause remains; a new cause brings it back."""
+    """Take a blocked appointment off the task list although its cause remains; a new cause brings it back."""
     if not gate.has_permission(by, "handle", setback):
         raise Http404
     Setback.objects.filter(pk=setback.pk, handled_at=None).update(handled_at=now)

@@ -29,7 +29,7 @@ MOST_NAMED = 5
 
 @dataclass(frozen=True)
 class DependentArrangementRow:
-    """One row of `workbench/dependents.html`; `href` is empty if the viewer may not open it."""
+    """One displayed appointment that depends on a record; `href` is empty if the viewer may not open it."""
 
     title: str
     detail: str
@@ -38,7 +38,7 @@ class DependentArrangementRow:
 
 
 def build_dependent_rows(viewer: Viewer, rows: Iterable[Model]) -> list[DependentArrangementRow]:
-    """Return a display row for each arrangement that depends on these records, soonest first."""
+    """Return a display row for each promised appointment that depends on these records, soonest first."""
     return [
         DependentArrangementRow(
             one.title, str(one.detail), one.day, one.url if viewer.can(watch.verb, one.place_path) else ""
@@ -48,7 +48,7 @@ def build_dependent_rows(viewer: Viewer, rows: Iterable[Model]) -> list[Dependen
 
 
 def warn_of_broken_arrangements(request: Request, rows: Iterable[Model]) -> None:
-    """Recheck arrangements after records changed, and warn of the dependent ones that cannot be kept."""
+    """Recheck promised appointments after records changed, and warn of dependent ones that cannot be kept."""
     now = timezone.now()
     found = [
         (one, one.obstacle) for _watch, one in arrangement_checks.list_dependent_arrangements(rows, now) if one.obstacle
@@ -61,7 +61,7 @@ def warn_of_broken_arrangements(request: Request, rows: Iterable[Model]) -> None
 
 
 def add_dependency_check(request: Request, action: Action, *rows: Model) -> Action:
-    """Wrap an action so that its page lists the arrangements depending on its rows, rechecked afterwards."""
+    """Wrap an action so that its page lists the appointments that depend on its rows, rechecked afterwards."""
 
     def run_and_recheck(form: Any) -> object:
         result = action.run(form)
@@ -73,7 +73,7 @@ def add_dependency_check(request: Request, action: Action, *rows: Model) -> Acti
 
 @declare_page_access(signed_in=True, post=True)
 def show_setback(request: Request, uuid: UUID) -> HttpResponse:
-    """Show why an arrangement cannot be kept and how many people know, with a link to fix it."""
+    """Show why a promised appointment cannot be kept and how many people know, with a link to fix it."""
     viewer, now = request.viewer, timezone.now()
     row = gate.get_visible_or_404(Setback.objects.all(), viewer, "read", uuid=uuid)
     sent = Notification.objects.filter(about=arrangement_checks.format_setback_reference(row.key), at__gte=row.since)

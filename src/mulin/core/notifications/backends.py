@@ -119,7 +119,7 @@ def fit_message_to_backend(gateway: GatewayBackend | None, message: Message) -> 
 
 
 def send_through_backend(gateway: GatewayBackend | None, message: Message) -> None:
-    """Send a fitted message, or raise OSError."""
+    """Send a message, already fitted to the gateway's template, through that back end, or raise OSError."""
     if gateway is None:
         raise OSError("no gateway is set")
     if isinstance(gateway, TemplateBackend):

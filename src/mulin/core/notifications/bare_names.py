@@ -22,12 +22,12 @@ _sources: Registry[str, FindNames] = Registry()
 
 
 def register(app: str, find_names: FindNames) -> None:
-    """Register an app's function that looks up the names on its own list lines, given their uuids."""
+    """Register an app's function that returns the names of unregistered people on its lists, by line uuid."""
     _sources.add(app, find_names)
 
 
 def encode_line_number(line: UUID) -> str:
-    """Return the recipient number for a list line's uuid, in base64 because hex would not fit the column."""
+    """Return the recipient number of a name-only person: their list line's uuid in base64, as hex is too long."""
     return BY_NAME + urlsafe_b64encode(line.bytes).decode().rstrip("=")
 
 
@@ -37,7 +37,7 @@ def build_bare_name_addressee(line: UUID, place_path: str) -> Addressee:
 
 
 def find_bare_name_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
-    """Return a contact for each recipient number that encodes a list line, even if the line was deleted."""
+    """Return a contact for each recipient known only by a name on a list, even if that line was deleted."""
     lines = {UUID(bytes=urlsafe_b64decode(f"{one[1:]}==")): one for one in numbers if one.startswith(BY_NAME)}
     names = {line: name for find in _sources.values() for line, name in find(lines)} if lines else {}
     return {number: Contact(names.get(line) or _("已移出名单的人"), "", "", line) for line, number in lines.items()}

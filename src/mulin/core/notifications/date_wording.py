@@ -55,7 +55,7 @@ class DateBelief:
 
     @property
     def slots(self) -> list[Slot]:
-        """List every believed or true time slot of this date."""
+        """List every time slot of this appointment: those the recipient may have been told, and the current one."""
         return [slot for slot in (*self.known, self.holds) if slot]
 
 
@@ -72,7 +72,7 @@ class Phrase(NamedTuple):
 
 @dataclass(frozen=True)
 class DateWordingStyle:
-    """An app's sentence templates for date changes; `moved` and `new` replace a missing `relocated` or `kept`.
+    """An app's sentences for date changes; "relocated" falls back to the "moved" one, "kept" to the "new" one.
 
     With `agreed`, the recipient may know of a date before any message, so its cancellation is always sent.
     With `asks_again`, a date that was moved and moved back is sent too, because the answer to it has lapsed.
@@ -197,7 +197,7 @@ def _fill_sentence_templates(one: _Sentence, title: str, style: DateWordingStyle
 
 
 def _build_short_form(sentences: Sequence[_Sentence], news: str, title: str, note: str) -> ShortMessage:
-    """Build a message's short form; its structured fields are filled only when it is about one date."""
+    """Build the short version of a date-change message; its template fields are filled only for a single date."""
     first = sentences[0]
     if len(sentences) > 1 or first.count > 1 or len({slot.starts for slot in first.was}) > 1:
         return ShortMessage(news, title=title, note=note)

@@ -99,7 +99,7 @@ def _claim_for_sending(group: list[Notification], now: datetime) -> list[Notific
 def _compose_gateway_messages(
     rows: list[Notification], gateway: backends.GatewayBackend | None
 ) -> list[tuple[list[Notification], Message]]:
-    """Compose one message for all rows, or one for each if only that carries them in full."""
+    """Compose one gateway message for all the notifications, or one each if only that carries their full text."""
     to = _get_recipient_address(rows[0])
     message = compose_gateway_message(rows, to)
     # Confidential content never goes by SMS. The concealed message is not whole, so a worker follows up.
@@ -143,7 +143,7 @@ def _send_message_group(group: list[Notification], now: datetime) -> None:
 
 
 def _record_send_result(rows: list[Notification], message: Message, now: datetime) -> None:
-    """Mark notifications as sent; hand to a worker those cut short or with an older one still on the call list."""
+    """Mark notifications as sent; leave to a worker those truncated or with an older one awaiting a call."""
     listed = Notification.objects.filter(
         person=rows[0].person_id, done_at=None, way__in=MANUAL_CHANNELS, pk__lt=rows[-1].pk
     )

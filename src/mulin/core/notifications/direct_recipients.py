@@ -34,7 +34,7 @@ def _format_unit_number(unit: Group) -> str:
 
 
 def resolve_direct_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
-    """Return the contact details of the people, units and bare names behind uuid-derived numbers."""
+    """Return contact details of residents, units and name-only people, from their uuid-based recipient numbers."""
     wanted = set(numbers)
     people = {number for number in wanted if number.startswith(PERSON)}
     # Read from the rows: after two records were merged, the number still comes from the other one.

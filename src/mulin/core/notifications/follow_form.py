@@ -48,7 +48,7 @@ class FollowButtonState:
 
 
 def handle_follow_form(request: Request, thread: Thread, *, going_on: bool) -> FollowButtonState:
-    """Process a submitted follow form and return the button's state; following requires `going_on`.
+    """Process the form to follow or unfollow a thread and return the button's state; following needs it open.
 
     The page of a finished thread is already query-heavy, so it offers to unfollow only with `?followed`, to
     residents who come from their own list.

@@ -44,7 +44,7 @@ def unfollow_thread(*, thread: Thread, person: Person, by: Viewer) -> None:
 
 
 def list_thread_follows(numbers: Collection[str], *, gone_too: bool = False) -> QuerySet[Follow]:
-    """List the follows of these threads and of threads merged into them; `gone_too` includes departed people."""
+    """List the subscriptions to these threads and those merged into them; `gone_too` includes departed people."""
     about = Q(thread__number__in=numbers) | Q(thread__continues_in__in=numbers)
     return (
         Follow.objects.filter(Q() if gone_too else RECIPIENT_NOT_DEPARTED, about)

@@ -57,7 +57,7 @@ def list_awaited_kinds() -> list[str]:
 
 
 def list_reworded_kinds() -> list[str]:
-    """Return the names of the notification kinds that are worded at delivery."""
+    """Return the names of the notification kinds whose text is composed afresh at delivery time."""
     return [kind.name for kind in _kinds.values() if kind.reword]
 
 

@@ -46,7 +46,7 @@ class Wish(models.Model):
 
 
 class Notification(models.Model):
-    """One message for one person; `number` is the recipient's own register number, `about` the subject's.
+    """One message for one person; `number` is the recipient's own register number, `about` that of its topic.
 
     `kind` names a registered notification kind, `short` holds its short form, `dates` the data that
     `appointments` compares, and `link` the path of a page with more. `announced_at` is set once it was handed
@@ -114,13 +114,13 @@ class Follow(models.Model):
 
 
 class Setback(models.Model):
-    """An arrangement that cannot currently be kept; the row lasts while that is so and names nobody.
+    """A promised appointment or service that cannot now be kept; the row lasts that long and names nobody.
 
     `watch` and `key` identify the arrangement. Once `handled_at` is set, it is no longer a task.
     """
 
     class Cause(models.TextChoices):
-        """The reasons why an arrangement cannot be kept."""
+        """The reasons why a promised appointment or service cannot be kept."""
 
         ROOM_CLOSED = "room_closed", _("场地已停用")
         ROOM_HOURS = "room_hours", _("开放时间改了，届时场地不开")
@@ -156,5 +156,5 @@ class Setback(models.Model):
 
     @property
     def reason(self) -> str:
-        """Return the setback's cause in words."""
+        """Return, in words, why the promised appointment or service cannot be kept."""
         return str(self.Cause(self.cause).label)

@@ -18,7 +18,7 @@ Outcome = Notification.Outcome
 
 @dataclass(frozen=True)
 class PersonalNote(MessageDetails):
-    """One text for one person; `about` is a value made by `format_arrangement_reference`."""
+    """One private notification text for one person; `about` is the reference of the appointment it concerns."""
 
     person: Person
     about: str
@@ -26,14 +26,14 @@ class PersonalNote(MessageDetails):
 
 
 def format_arrangement_reference(prefix: str, uuid: UUID) -> str:
-    """Return a short reference for an arrangement, shown where other messages have a register number."""
+    """Return an appointment's short reference, shown where other messages have a register number."""
     return f"{prefix}-{uuid.hex[:12].upper()}"
 
 
 def queue_personal_notes(
     notes: Sequence[PersonalNote], *, now: datetime, by: Viewer = SYSTEM, rung: bool = False, gone_too: bool = False
 ) -> None:
-    """Queue personal notifications for current residents except the actor; `rung` marks the calls as made.
+    """Queue private notifications for current residents except the acting user; `rung` marks calls as made.
 
     With `gone_too`, a note for a person recorded as departed is held in case that record is reverted.
     """

@@ -26,7 +26,7 @@ HAS_NO_ADDRESS = Q(way=Channel.VISIT) & (
 
 @dataclass(frozen=True)
 class RecipientRow:
-    """One recipient on the call and visit list; `number` is the first of the recipient's numbers."""
+    """One recipient on the list of people to call or visit; `number` is their first register number."""
 
     number: str
     way: str
@@ -53,12 +53,12 @@ class RecipientRow:
 
     @property
     def shown_number(self) -> str:
-        """Return a register number to display: the recipient's own, or that of the message's subject."""
+        """Return a register number to display: the recipient's own, or that of the thread the message is about."""
         return next((one.number for one in self.texts if one.app != direct_recipients.APP), self.texts[0].about)
 
 
 def list_waiting_recipients(viewer: Viewer, way: str = "") -> QuerySet[Notification, dict[str, Any]]:
-    """List the recipients with pending calls or visits in the viewer's places, each by their first number.
+    """List the recipients awaiting a call or visit in the viewer's places, each by their first register number.
 
     Those tried least come first, then those waiting longest. A registered person is one row, however many
     reports they made.

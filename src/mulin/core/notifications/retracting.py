@@ -31,6 +31,6 @@ def retract_notifications(rows: QuerySet[Notification], *, text: str, now: datet
 
 
 def restore_lapsed_notifications(about: Sequence[str], at: datetime) -> None:
-    """Make pending again the earlier notifications that the action at a given moment made obsolete."""
+    """Requeue the earlier notifications that were made obsolete by the action taken at a given moment."""
     stopped = Notification.objects.filter(about__in=about, at__lt=at, done_at=at, outcome=Outcome.LAPSED)
     stopped.exclude(kind__startswith=DATE_KIND_PREFIX).update(done_at=None, outcome="")

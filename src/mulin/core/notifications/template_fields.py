@@ -49,7 +49,7 @@ class ShortMessage:
 
 
 def _format_when(when: datetime | date | None, ends: datetime | date | None) -> str:
-    """Format a day, a moment or a span in the form that both providers accept."""
+    """Format a date, a time or a time span in the form that both the SMS and WeChat providers accept."""
     if not isinstance(when, datetime):
         return "~".join(dict.fromkeys(day.isoformat() for day in (when, ends) if day))
     start = when.astimezone(ZONE)

@@ -51,7 +51,7 @@ def register_booking_remark(name: str, say: Callable[[datetime], str]) -> None:
 
 
 def list_booking_remarks(at: datetime) -> list[str]:
-    """Return the apps' remarks for a worker who books help at this time."""
+    """Return the apps' remarks to show a worker who books a session of help at this time."""
     return [said for say in _REMARKS.values() if (said := say(at))]
 
 

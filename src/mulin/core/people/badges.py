@@ -24,7 +24,7 @@ TONES = {mark_kinds.ALONE: "warm", mark_kinds.DIBAO: "lake", mark_kinds.DISABLED
 
 @dataclass(frozen=True, order=True)
 class Badge:
-    """A resident's mark as displayed, with the filter that finds all who have it; sorted by importance."""
+    """A resident's tag (mark) as displayed, with the filter that finds all who have it; sorted by importance."""
 
     rank: int
     title: str
@@ -35,7 +35,7 @@ class Badge:
 def list_badges(
     people: Sequence[Person], viewer: Viewer, now: datetime, day: date | None = None
 ) -> dict[int, list[Badge]]:
-    """Return each person's badges on a day; reading stored marks needs permission and is logged."""
+    """Return each resident's displayed tags (badges) on a day; reading stored ones needs permission, is logged."""
     kinds = mark_kinds.list_visible_mark_kinds(viewer) if people else []
     stored = read_resident_marks(people, viewer=viewer, purpose=PURPOSE, now=now, on=day) if kinds else {}
     known = {

@@ -45,7 +45,7 @@ TONES = {
 
 @dataclass(frozen=True)
 class DoorCell:
-    """One flat in the building chart (楼盘表); `tone` is a key of `TONES`, or empty if visits are hidden."""
+    """One flat in the building chart (楼盘表); `tone` names its colour, or is empty if visits are hidden."""
 
     door: Place
     label: str

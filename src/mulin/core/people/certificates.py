@@ -17,12 +17,12 @@ _counters: Registry[str, MinutesCounter] = Registry()
 
 
 def register(kind: str, counter: MinutesCounter) -> None:
-    """Register the function that recounts certified minutes for a thread kind; None means records are gone."""
+    """Register a thread kind's function to recount certified minutes of service; None means records are gone."""
     _counters.add(kind, counter)
 
 
 def recount_certificate_minutes(proof: Proof) -> int | None:
-    """Recount a certificate's minutes from the current records; None without a thread or records."""
+    """Recount the minutes of service on a certificate from current records; None without a thread or records."""
     return _counters[proof.thread.kind](proof) if proof.thread else None
 
 

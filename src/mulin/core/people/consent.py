@@ -73,7 +73,7 @@ def may_act_as_delegate(person: ConsentFacts, delegate: str, purpose: str, day: 
 
 
 def has_valid_consent(person: ConsentFacts, purpose: str, subject: str, now: datetime) -> bool:
-    """Return whether the person's consent to a purpose and subject is valid now."""
+    """Return whether the person's consent to a purpose, and to the given item if any, is valid now."""
     child = may_be_under_14(person.birth_year, to_local_date(now), person.birth_date)
     for yes in person.agreed:
         if yes.purpose != purpose or yes.subject not in {"", subject} or yes.given_at > now:

@@ -18,7 +18,7 @@ Column = tuple[str, int]  # entrance, and position on the floor
 
 @dataclass(frozen=True)
 class FloorPlanWing:
-    """One table of a building chart; `units` are its entrances and widths, and "" is a gap in a floor."""
+    """One table of a building's chart of flats; `units` are entrances with widths, "" is a gap in a floor."""
 
     units: list[tuple[str, int]]
     floors: list[tuple[int, list[str]]]

@@ -38,7 +38,7 @@ def register_activity_source(name: str, source: Callable[[datetime], QuerySet[An
 
 
 def register_namesake_check(name: str, find_keys: Callable[[], QuerySet[Any, Any]]) -> None:
-    """Register an app's query for the guests whose resident namesakes the app itself asks staff about."""
+    """Register an app's query for guests named like a resident, where the app itself asks staff if they match."""
     _namesake_checks.add(name, find_keys)
 
 
@@ -133,7 +133,7 @@ def exclude_active_guests(rows: QuerySet[Person], since: datetime) -> QuerySet[P
 
 
 def list_guests_with_namesakes() -> QuerySet[Person]:
-    """Return the guests who have a resident's name, except those that an app asks staff about itself."""
+    """Return the guests who have the same name as a resident, except those an app already asks staff about."""
     rows = list_guests().filter(build_namesake_subquery())
     for find_keys in _namesake_checks.values():
         rows = rows.exclude(pk__in=find_keys())

@@ -69,14 +69,14 @@ class PersonLink:
 
 
 def build_unchanged_link(key: str, why: str, merged: OnMerge = OnMerge.MOVES) -> PersonLink:
-    """Declare a foreign key to a person whose rows a departure does not change."""
+    """Declare a foreign key to a person whose rows stay unchanged when the person moves away or dies."""
     return PersonLink(
         key=key, left=OnDeparture.STAYS, died=OnDeparture.STAYS, back=OnUndo.UNTOUCHED, merged=merged, why=why
     )
 
 
 def build_dormant_link(key: str, why: str, merged: OnMerge = OnMerge.MOVES) -> PersonLink:
-    """Declare a foreign key to a person whose rows stay but are ignored after a departure, by `left_on`."""
+    """Declare a foreign key to a person whose rows are kept, but ignored, once the person moves away or dies."""
     return PersonLink(
         key=key, left=OnDeparture.RESTS, died=OnDeparture.RESTS, back=OnUndo.UNTOUCHED, merged=merged, why=why
     )
@@ -149,7 +149,7 @@ class DepartureContext:
         verb: str = "people.edit",
         concerns: Person | None = None,
     ) -> None:
-        """Give holders of `verb` a task to find a successor, until `fill_vacancy`; `url` needs `url_verb`."""
+        """Give staff with permission `verb` a task to find a successor, until filled; `url` needs `url_verb`."""
         if not self.quiet:
             said = {"subject": subject, "title": title[:160], "url": url, "url_verb": url_verb, "verb": verb}
             self.vacancies.append(Vacancy(person=concerns, place_path=place_path, opened_at=self.now, **said))

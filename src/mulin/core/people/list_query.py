@@ -37,7 +37,7 @@ BEFORE_DAY, AFTER_DAY = ("age",), ("birthday", "sex", "hukou", MARK, "last_visit
 
 
 def _leave_rows_unfiltered(rows: QuerySet[Person], _ticked: list[str]) -> QuerySet[Person]:
-    """Return the rows unchanged, because the selection has already applied this filter."""
+    """Return the rows unchanged, because the residents' query has already applied this filter."""
     return rows
 
 
@@ -83,7 +83,7 @@ class ResidentQuery:
         return found  # type: ignore[no-any-return]
 
     def count_with_missing_data(self) -> int:
-        """Count the people who fail no condition but lack the data for at least one."""
+        """Count the people who fail no filter condition but lack the data to check at least one."""
         result: SelectionResult | None = self.result
         if result is None or not FilterForm(self.request.GET, self.filters).is_valid():
             return 0
@@ -91,7 +91,7 @@ class ResidentQuery:
         return (self._filter_by_search_text(result.uncounted, text) if text else result.uncounted).count()
 
     def _describe_condition(self, condition: Condition) -> tuple[Text, str]:
-        """Return a condition's label and value text; the text is empty if the viewer cannot use it."""
+        """Return a filter condition's label and value text; the text is empty if the viewer cannot use it."""
         fact = self._facts.get(condition.key)
         try:
             checked = validate_condition(condition, fact, self.reading)
@@ -101,11 +101,12 @@ class ResidentQuery:
 
     @cached_property
     def _facts(self) -> dict[str, facts.Fact]:
+        """The resident attributes (facts) that the list's filters or the URL name, by key."""
         nested = (Condition.from_text(text).key for text in self.request.GET.getlist(ALSO))
         return facts.get_facts([*BEFORE_DAY, *AFTER_DAY, *self.request.GET, *nested])
 
     def _build_filter(self, key: str, offered: Iterable[str] = ()) -> ChoiceFilter:
-        """Build a filter with the offered values and any other valid values in the URL."""
+        """Build a checkbox filter with the offered values and any other valid values in the URL."""
         values = dict.fromkeys([*offered, *self.request.GET.getlist(key)])
         words = {value: self._describe_condition(Condition(key, (value,)))[1] for value in values}
         label = self._describe_condition(Condition(key, ()))[0]
@@ -121,7 +122,7 @@ class ResidentQuery:
         return self._build_filter(key, offered)
 
     def _build_all_marks_filter(self) -> ChoiceFilter:
-        """Build the "and also" (并且) filter, whose marks must all hold; within other filters any tick suffices."""
+        """Build the "and also" (并且) filter, where a resident needs every ticked tag; elsewhere one suffices."""
         ticked = set(self.request.GET.getlist(MARK)) - {""}
         marks = [
             f"{MARK}:{code}"
@@ -159,7 +160,7 @@ class ResidentQuery:
 
     @cached_property
     def filters(self) -> list[Filter]:
-        """The list's filters, plus one for each other fact named in the URL (as in a count's link)."""
+        """The list's filters, plus one for each other resident attribute in the URL (as in a count's link)."""
         grid = self.grids.build_filter()
         standard = [self._build_standard_filter(key) for key in AFTER_DAY]
         standard.insert(AFTER_DAY.index(MARK) + 1, self._build_all_marks_filter())

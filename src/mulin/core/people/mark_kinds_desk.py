@@ -26,7 +26,7 @@ from mulin.core.workbench import Action, Cell, Column, Link, Listing, Record, se
 
 
 class MarkKindProposalForm(forms.Form):
-    """The form that proposes a custom mark kind, with its purpose and legal ground for the privacy notice."""
+    """The form that proposes a kind of resident tag, with its purpose and legal ground for the privacy notice."""
 
     place = forms.ModelChoiceField(label=gettext_lazy("适用范围"), queryset=Place.objects.none(), empty_label=None)
     name = forms.CharField(
@@ -60,7 +60,7 @@ def _describe_approval_state(kind: MarkKind) -> str:
 
 @declare_page_access(verb=SENSITIVE, post=True)
 def list_mark_kinds(request: Request) -> HttpResponse:
-    """List the mark kinds in use or proposed in the viewer's places, with a form to propose another."""
+    """List the kinds of resident tag in use or proposed in the viewer's places, with a form to propose another."""
     viewer = request.viewer
     own = MarkKind.objects.filter(viewer.build_scope_filter(SENSITIVE)).order_by("pk")
     kinds = {
@@ -131,7 +131,7 @@ def _build_mark_kind_actions(kind: MarkKind, viewer: Viewer) -> dict[str, Action
 
 @declare_page_access(verb=SENSITIVE, post=True)
 def show_mark_kind(request: Request, uuid: UUID) -> HttpResponse:
-    """Show a custom mark kind, with actions to approve, decline or retire it."""
+    """Show a custom kind of resident tag (mark), with actions to approve, decline or retire it."""
     viewer = request.viewer
     kind = gate.get_visible_or_404(MarkKind.objects.all(), viewer, "read", uuid=uuid)
 

@@ -42,7 +42,7 @@ _STORED_ELSEWHERE = (
 
 
 def find_forbidden_subject(text: str) -> str:
-    """Return the forbidden subject, such as religion, that keywords in a text point to; "" if none."""
+    """Return the topic that must not be recorded, such as religion, which a text's keywords suggest; else ""."""
     key = build_name_key(text)
     return next((str(subject) for subject, words in _FORBIDDEN if re.search(words, key)), "")
 
@@ -54,7 +54,7 @@ def require_allowed_subject(text: str) -> None:
 
 
 def require_not_stored_elsewhere(name: str) -> None:
-    """Refuse a mark name for data that is stored in another way, such as age or an identity number."""
+    """Refuse a resident tag's name for data that is stored in another way, such as age or an identity number."""
     key = build_name_key(name).removeprefix("是否")
     for why, words in _STORED_ELSEWHERE:
         if re.search(words, key):

@@ -19,7 +19,7 @@ REVIEW_LEAD_TIME = timedelta(days=14)  # how long before its day a check becomes
 def read_resident_marks(
     people: Iterable[Person], *, viewer: Viewer, purpose: str, now: datetime, on: date | None = None
 ) -> dict[int, dict[str, Mark]]:
-    """Return the marks in force on a day (default today) by person and kind, logging access for each person.
+    """Return residents' tags (marks) in force on a day (default today) by person and kind, logging each access.
 
     A person without marks has an empty dict. People whom the viewer may not see are left out.
     """
@@ -37,7 +37,7 @@ def read_resident_marks(
 
 
 def build_mark_subquery(*kinds: str, viewer: Viewer, on: date, person: str = "pk") -> Exists:
-    """Return an `Exists` for a person having any of these marks on a day; false without the permission.
+    """Return an `Exists` for a person having any of these tags (marks) on a day; false without the permission.
 
     A list filtered by it tells who has the mark, so log the people shown with `read_resident_marks`.
     """
@@ -46,7 +46,7 @@ def build_mark_subquery(*kinds: str, viewer: Viewer, on: date, person: str = "pk
 
 
 def list_marks_due_for_review(viewer: Viewer, now: datetime) -> QuerySet[Mark]:
-    """Return current residents' marks that are due for review soon, unless they end before then."""
+    """Return current residents' tags (marks) that are due for review soon, unless they end before then."""
     today = to_local_date(now)
     rows = gate.filter_visible(Mark.objects.in_use().filter(check_due_on__lte=today + REVIEW_LEAD_TIME), viewer, "list")
     lasting = Q(ends_on=None) | Q(ends_on__gte=today, ends_on__gt=F("check_due_on"))

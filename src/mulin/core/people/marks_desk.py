@@ -58,7 +58,7 @@ class _MarkDetailsForm(forms.Form):
 
 
 class NewMarkForm(_MarkDetailsForm):
-    """The form that adds a mark of a kind in use where the resident lives."""
+    """The form that gives a resident a tag (mark), of a kind in use where the resident lives."""
 
     kind = forms.ChoiceField(label=gettext_lazy("标签"), widget=forms.RadioSelect)
     field_order = ("kind",)
@@ -69,7 +69,7 @@ class NewMarkForm(_MarkDetailsForm):
 
 
 class MarkReviewForm(_MarkDetailsForm):
-    """The form for the result of reviewing a mark: still true, ended or mistaken."""
+    """The form for the result of reviewing a resident's tag (mark): still true, ended or mistaken."""
 
     found = forms.ChoiceField(
         label=gettext_lazy("核实结果"),
@@ -85,7 +85,7 @@ class MarkReviewForm(_MarkDetailsForm):
 
 @declare_page_access(verb=SENSITIVE, post=True)
 def show_add_mark_form(request: Request, uuid: UUID) -> HttpResponse:
-    """Show and process the form that adds a mark to a resident."""
+    """Show and process the form that adds a tag (mark) to a resident's record."""
     viewer, person = request.viewer, get_person_or_404(request.viewer, uuid)
     require_permission_at(viewer, SENSITIVE, person.place_path)
     action = Action(
@@ -100,7 +100,7 @@ def show_add_mark_form(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(verb=SENSITIVE, post=True)
 @never_cache
 def review_resident_mark(request: Request, uuid: UUID) -> HttpResponse:
-    """Confirm, correct, end or delete a resident's mark."""
+    """Confirm, correct, end or delete a tag (mark) on a resident's record."""
     viewer, now = request.viewer, timezone.now()
     mark = gate.get_visible_or_404(
         Mark.objects.in_use().select_related("person__place__parent"), viewer, "list", uuid=uuid
@@ -137,7 +137,7 @@ def review_resident_mark(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(verb=SENSITIVE, post=True)
 @never_cache
 def show_marks_due_for_review(request: Request) -> HttpResponse:
-    """List the marks that are due for review, with a bulk action to confirm them."""
+    """List the residents' tags (marks) that are due for review, with a bulk action to confirm them."""
     viewer, now = request.viewer, timezone.now()
     kinds = get_mark_kinds_by_code()
 

@@ -41,7 +41,7 @@ class CandidateIndex:
         return self._behind.get(door, ())
 
     def list_by_number(self, number: str) -> Sequence[RegisteredPerson]:
-        """Return the people who have this list number."""
+        """Return the registered people who have this serial number from an imported list."""
         return self._found.get(number, ())
 
     def list_candidates(self, said: PersonInRow) -> list[RegisteredPerson]:

@@ -73,7 +73,7 @@ class ImportedListIndex:
         return len(self._of.get(list_lookup_keys(said)[0], ())) < 2
 
     def is_repeated_row(self, said: PersonInRow) -> bool:
-        """Return whether another row is identical: the same person twice, or two it cannot tell apart."""
+        """Return whether another imported row is identical: one person twice, or two who look the same."""
         return self._rows[_strip_row_number(said)] > 1
 
     def has_namesake_of_other_year(self, said: PersonInRow) -> bool:
@@ -91,7 +91,7 @@ class ImportedListIndex:
         return get_community_path(one.path) + one.name in self.names
 
     def has_other_row_for(self, one: RegisteredPerson, said: PersonInRow) -> bool:
-        """Return whether a row other than this one describes the registered person."""
+        """Return whether another row of the imported list describes the registered person."""
         if one.name != said.name:
             return self.has_name(one)
         other_year = compare_values(said.year, one.year) < 0
@@ -112,7 +112,7 @@ EMPTY_LIST_INDEX = ImportedListIndex()
 
 
 def is_row_number(number: str) -> bool:
-    """Return whether a list number is only a row counter, which the next list gives to somebody else.
+    """Return whether a person's number in an imported list only counts rows, and so identifies nobody.
 
     >>> [is_row_number(number) for number in ("BG/GH/#17", "BG/GH/#A017", "BG/GH/#20230017")]
     [True, False, False]
@@ -122,7 +122,7 @@ def is_row_number(number: str) -> bool:
 
 
 def list_lookup_keys(one: PersonInRow | RegisteredPerson) -> list[str]:
-    """Return a person's index keys: community and name, phone and name, list number, and bare name if gone.
+    """Return a person's index keys: community and name, phone and name, list number, bare name if departed.
 
     >>> list_lookup_keys(PersonInRow("王桂芳", "BG/GH/3/201/", phone="110"))
     ['BG/GH/王桂芳', '110王桂芳', '王桂芳']

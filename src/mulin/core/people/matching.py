@@ -94,7 +94,7 @@ def match_row_to_person(
 
 
 def _match_rejected_row(said: PersonInRow, known: list[RegisteredPerson], listed: ImportedListIndex) -> MatchResult:
-    """Match a row that the user answered with "not the same person" (不是).
+    """Match an imported row again after the user answered "not the same person" (不是) to its candidate.
 
     The answer covers the people the row raises a question about, and a namesake who only shares its door.
     It may not have meant anybody else who fits the row, so that is a new question.
@@ -169,7 +169,7 @@ def _build_match_result(fits: list[_ScoredCandidate], *, sure: bool = True) -> M
 def _choose_among_weak_matches(
     said: PersonInRow, likely: list[_ScoredCandidate], asked: list[_ScoredCandidate], *, alone: bool
 ) -> MatchResult:
-    """Choose among candidates with no agreeing door or phone: a match needs a name unique on both sides."""
+    """Choose among people whose address and phone do not confirm a row: the name must be unique on both sides."""
     same_name = [fit for fit in asked if fit.one.name == said.name]
     certain = {fit.one.pk for fit in likely}
     if len(certain) == 1 and (alone or said.same) and {fit.one.pk for fit in same_name} <= certain:
@@ -183,7 +183,7 @@ def _choose_among_weak_matches(
 def _judge_candidate(
     said: PersonInRow, one: RegisteredPerson, facts: _FieldAgreement, listed: ImportedListIndex
 ) -> bool | MatchDoubt | None:
-    """Judge whether a registered person is the one in a row, taking the list's other rows into account."""
+    """Judge whether a registered person is the one in an imported row, considering the list's other rows."""
     verdict = _judge_namesake(said, one, facts) if one.name == said.name else _judge_other_name(said, one, facts)
     if verdict is True:
         if facts.weight <= 0 and listed.has_other_row_for(one, said):  # door here, telephone in another row
@@ -197,7 +197,7 @@ def _judge_candidate(
 
 
 def _judge_namesake(said: PersonInRow, one: RegisteredPerson, facts: _FieldAgreement) -> bool | MatchDoubt | None:
-    """Judge a namesake: True if sure, False if a match unless another fits, a doubt to ask about, or None."""
+    """Judge a person with a row's name: True (sure), False (a match unless another fits), a doubt, or None."""
     agrees, against = max(facts.door, facts.phone, facts.number) > 0, (facts.door < 0) + (facts.phone < 0)
     nothing_else = (said.path, said.year, said.phone) == (one.path, one.year, one.phone)
     if one.left:
@@ -222,7 +222,7 @@ def _judge_namesake(said: PersonInRow, one: RegisteredPerson, facts: _FieldAgree
 
 
 def _judge_other_name(said: PersonInRow, one: RegisteredPerson, facts: _FieldAgreement) -> MatchDoubt | None:
-    """Return why a person of another name may be meant (a typo, a new name, the same number), or None.
+    """Return why an imported row may mean a person of another name (typo, new name, same number), or None.
 
     `match_candidates._list_similarity_keys` must let through everybody who is asked about here.
     """
@@ -290,7 +290,7 @@ def _matches_every_given_field(said: PersonInRow, one: RegisteredPerson) -> bool
 
 
 def _is_certain_match(said: PersonInRow, one: RegisteredPerson) -> bool:
-    """Return whether a current resident has the row's name, year and phone; 不是 then meant somebody else."""
+    """Return whether a current resident has the row's name, birth year and phone, despite a "no" (不是)."""
     here = one.pk > 0 and not one.left and get_community_path(one.path) == get_community_path(said.path)
     return (
         here

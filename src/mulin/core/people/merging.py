@@ -49,7 +49,7 @@ class MergeContext:
         update_with_undo(self.steps, rows, values)
 
     def exclude_from_move(self, row: Model) -> None:
-        """Leave a row with the record that is merged away."""
+        """Keep a row attached to the duplicate person's record instead of moving it to the surviving one."""
         self.spared.add((type(row), row.pk))
 
     def dump_undo_steps(self) -> str:
@@ -105,7 +105,7 @@ def list_record_figures(person: Person) -> list[RecordFigure]:
 
 
 def update_with_undo(steps: list[UndoStep], rows: QuerySet[Any], values: Mapping[str, Any]) -> None:
-    """Update fields of rows and append their old values to `steps`."""
+    """Update fields of rows and append their old values to the list of undo steps."""
     model, keys = rows.model, list(rows.order_by("pk").values_list("pk", flat=True))
     for name, value in values.items():
         column = _get_model_field(model, name)

@@ -235,7 +235,7 @@ def _build_figure_rows(person: Person, other: Person) -> list[tuple[Any, Any, An
 
 @declare_page_access(verb="people.edit", post=True)
 def undo_person_merge(request: Request, uuid: UUID) -> HttpResponse:
-    """Undo a merge, or with `left` only remove the person's second home."""
+    """Undo a merge of two records of a person, or on request (`left`) only remove the person's second home."""
     viewer, now = request.viewer, timezone.now()
     person, chosen = get_person_or_404(viewer, uuid, "people.edit", guests=True), _parse_other_uuid(request)
     merges = Merge.objects.filter(other__merged_into=person).select_related("other__place").order_by("-pk")

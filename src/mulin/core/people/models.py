@@ -37,6 +37,7 @@ class ResidentManager(models.Manager["Person"]):
     """The default manager: one row per resident, without guests or records merged into another."""
 
     def get_queryset(self) -> models.QuerySet[Person]:
+        """Return the residents, without guests or records merged into another."""
         return super().get_queryset().filter(merged_into=None, guest=False)
 
 
@@ -44,6 +45,7 @@ class ResidentAndGuestManager(models.Manager["Person"]):
     """A manager with one row per resident or guest, without records merged into another."""
 
     def get_queryset(self) -> models.QuerySet[Person]:
+        """Return the residents and guests, without records merged into another."""
         return super().get_queryset().filter(merged_into=None)
 
 
@@ -130,7 +132,7 @@ class Departure(models.Model):
 
 
 class Vacancy(models.Model):
-    """A post left empty by a departure, until a successor is named or a worker says that none is needed.
+    """A role left unfilled when its holder moved away or died, until a successor is named or none is needed.
 
     `subject` is the app's own key for the post. `person` is the resident it concerns, if any. It is a task
     for holders of the permission `verb`; holders of `url_verb` can name the successor at `url`.
@@ -298,7 +300,7 @@ def register_service_labels(choices: Iterable[tuple[str, str | Promise]]) -> Non
 
 
 class Proof(models.Model):
-    """A printed certificate: the number of times and minutes between two dates, both inclusive.
+    """A printed volunteer certificate: the sessions and minutes served between two dates, both inclusive.
 
     With a `thread` it certifies attendance there; without one, hours of volunteer help.
     """

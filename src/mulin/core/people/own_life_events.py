@@ -25,7 +25,7 @@ from mulin.core.records.days import to_local_date
 
 
 def build_delegate_vacancy_key(principal: Person) -> str:
-    """Return the `Vacancy.subject` of the task to find a person a new delegate."""
+    """Return the key (`Vacancy.subject`) of the task to find somebody new to act on a person's behalf."""
     return f"proxy:{principal.uuid}"
 
 

@@ -38,7 +38,7 @@ def _keep_one_certificate(work: MergeContext) -> None:
 
 
 def _apply_later_withdrawals(work: MergeContext, one: Person, other: Person) -> None:
-    """Withdraw a consent in one record if the other record shows that it was withdrawn later."""
+    """Withdraw a consent in one of a person's duplicate records if the other shows a later withdrawal."""
     for no in Consent.objects.filter(person=other, withdrawn_at__isnull=False).order_by("pk"):
         yes = Consent.objects.filter(person=one, purpose=no.purpose, withdrawn_at=None, given_at__lte=no.withdrawn_at)
         said_again = Consent.objects.filter(

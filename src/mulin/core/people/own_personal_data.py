@@ -144,7 +144,7 @@ def _erase_data_requests(person: Person, by: Viewer, now: datetime) -> ErasureRe
 
 
 def erase_data_request_texts(row: DataRequest, *, by: Viewer, now: datetime) -> int:
-    """Shred the sealed texts of a data request and its answer, and return how many."""
+    """Erase the personal texts of a data subject request and of its answer, and return how many."""
     texts: list[Sealed] = [text for text in (row.words, row.reason) if text is not None and text.shredded_at is None]
     if texts:
         with write_to_register(by=by, now=now) as writer:

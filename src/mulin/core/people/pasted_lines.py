@@ -38,7 +38,7 @@ _NOT_FOR = {
 
 @dataclass(frozen=True)
 class LineMatch:
-    """The result for one pasted line: a `resident`, a `question` with `candidates`, or neither for a guest."""
+    """The match of a pasted sign-up line: a resident, a question with candidates, or neither for a guest."""
 
     resident: Person | None = None
     question: str = ""

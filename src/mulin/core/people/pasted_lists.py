@@ -50,7 +50,7 @@ class PasteTarget(Protocol):
 
 @dataclass(frozen=True)
 class NewPastedLine:
-    """A pasted line that is not on the list yet; `answer` is preselected, or empty if the worker must choose."""
+    """A pasted sign-up line not yet on the list; `answer` is preselected, or empty if the worker must choose."""
 
     position: int
     key: str
@@ -70,13 +70,13 @@ class NewPastedLine:
 
     @property
     def named_guests(self) -> list[str]:
-        """The names on a line with several names that match no resident."""
+        """The names that match no resident, on a pasted sign-up line that names several people."""
         residents = {one.name_key for one in self.match.candidates}
         return [name for name in self.entry.party.names if build_name_key(name) not in residents]
 
     @property
     def everybody(self) -> list[Person | GuestDetails]:
-        """All the people of a line that names several; empty if it names one, or a resident with a namesake."""
+        """All the people a pasted sign-up line names; empty if only one, or if a resident has a namesake."""
         said = self.entry.party
         words = {build_name_key(word) for word in said.words}
         residents = [one for one in self.match.candidates if one.name_key in words]
@@ -87,7 +87,7 @@ class NewPastedLine:
         return people if len(people) > 1 and len({one.name_key for one in residents}) == len(residents) else []
 
     def build_party(self, answer: str, size: int) -> list[Person | GuestDetails]:
-        """Return the people to sign up for the worker's answer, padded to `size` with other names, then companions."""
+        """Return the people a pasted line signs up: the worker's choice, then other names, then companions."""
         said = self.entry.party
         party: list[Person | GuestDetails] = [one for one in self.match.candidates if str(one.uuid) == answer]
         if answer == ALL_NAMED:
@@ -103,7 +103,7 @@ class NewPastedLine:
 
 @dataclass(frozen=True)
 class PastePlan:
-    """The changes a paste would make; `known` are earlier lines, each with whether it is still listed."""
+    """The changes that pasting would make to a sign-up list; `known` says which earlier lines are still listed."""
 
     new: list[NewPastedLine]
     known: list[tuple[SignUpLine, bool]]
@@ -133,7 +133,7 @@ def _describe_sign_up_doubt(entry: SignUpLine, *, numbered: bool) -> str:
 def _propose_answer(
     entry: SignUpLine, match: LineMatch, *, numbered: bool, taken: set[object], viewer: Viewer
 ) -> tuple[str, str, bool]:
-    """Return a pasted line's preselected answer, its remark, and whether it may be no valid sign-up."""
+    """Return the choice preselected for a pasted line, a remark, and whether it may not be a real sign-up."""
     party, name = entry.party, build_name_key("".join(entry.party.words))
     organiser = any(word and word in name for word in (build_name_key(viewer.name), *_ORGANISERS))
     if entry.number == 1 and organiser and not party.door:

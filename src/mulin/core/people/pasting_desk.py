@@ -90,7 +90,7 @@ class SignUpListForm(PasteForm):
         return [self[f"remove{key}"] for key in self.plan.vanished] if self.plan else []
 
     def list_withdrawn(self) -> list[forms.BoundField]:
-        """Return a removal checkbox for each party that added a line to withdraw."""
+        """Return a removal checkbox for each signed-up group that withdrew in a later pasted line."""
         return [self[f"remove{key}"] for key in self.plan.withdrawn] if self.plan else []
 
     def list_options(self) -> list[forms.BoundField]:
@@ -98,7 +98,7 @@ class SignUpListForm(PasteForm):
         return [self[name] for name in self.options]
 
     def count_questions(self) -> int:
-        """Return how many lines have no preselected answer."""
+        """Return how many pasted lines have no preselected choice, so that the worker must decide."""
         return sum(not line.answer for line in self.plan.new) if self.plan else 0
 
     def clean(self) -> None:

@@ -103,7 +103,7 @@ def list_personal_data_stores() -> list[PersonalDataStore]:
 
 
 def exclude_people_with_open_items(rows: QuerySet[Person]) -> QuerySet[Person]:
-    """Narrow a queryset to the people who have nothing open or archived in any app."""
+    """Narrow a queryset to the people who have no unfinished business or archived record in any app."""
     for holding in list_personal_data_stores():
         if holding.busy is not None:
             rows = rows.exclude(pk__in=holding.busy())

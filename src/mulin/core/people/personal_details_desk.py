@@ -62,7 +62,7 @@ class PersonalDetailsForm(forms.Form):
 
 
 class IdentityNumberForm(forms.Form):
-    """The form for an identity number; `right` is asked only if the number and the record disagree."""
+    """The form for an identity number; it asks which is right only if the number and the record disagree."""
 
     number = forms.CharField(
         label=gettext_lazy("身份证号"), max_length=40, widget=forms.TextInput(attrs={"autocomplete": "off"})
@@ -94,7 +94,7 @@ def _get_person_for_sensitive_access(request: Request, uuid: UUID) -> Person:
 @declare_page_access(verb="people.edit", post=True)
 @never_cache
 def edit_personal_details(request: Request, uuid: UUID) -> HttpResponse:
-    """Edit a resident's birth date, sex, relation to the head, ethnicity and household registration."""
+    """Edit a resident's birth date, sex, relation to the head of household, ethnicity and hukou registration."""
     viewer, now = request.viewer, timezone.now()
     person = get_person_or_404(viewer, uuid, "people.edit")
     initial = {name: getattr(person, name) for name in PARTICULARS} | {

@@ -26,6 +26,7 @@ class PersonPolicy:
     """Access to people: oneself, and staff of the place of a person's home or second home."""
 
     def visible(self, rows: QuerySet[Person], viewer: Viewer, purpose: str) -> QuerySet[Person]:  # noqa: ARG002
+        """Filter people to the viewer and those with a home or second home where the viewer has people.read."""
         own = Q(uuid=viewer.person) if viewer.person else Q(pk__in=[])
         return rows.filter(own | viewer.build_scope_filter("people.read") | self._build_second_home_filter(viewer))
 
@@ -34,7 +35,7 @@ class PersonPolicy:
         return build_second_home_filter(viewer.build_scope_filter("people.read", "other__place_path"))
 
     def may(self, viewer: Viewer, verb: str, row: Person) -> bool:
-        """Allow reading as in `visible`; changes need people.edit, and cards card.issue, at the person's home."""
+        """Allow reading a visible person; editing needs people.edit, issuing cards card.issue, at their home."""
         if verb == "read":
             if str(row.uuid) == viewer.person or viewer.can("people.read", row.place_path):
                 return True
@@ -48,6 +49,7 @@ class HouseholdPolicy:
     """Access to households: staff of their place."""
 
     def visible(self, rows: QuerySet[Household], viewer: Viewer, purpose: str) -> QuerySet[Household]:  # noqa: ARG002
+        """Filter households to those at addresses where the viewer has the people.read permission."""
         return rows.filter(viewer.build_scope_filter("people.read", "door__path"))
 
     def may(self, viewer: Viewer, verb: str, row: Household) -> bool:
@@ -62,6 +64,7 @@ class PersonOwnedRowPolicy:
         self.person = person
 
     def visible(self, rows: QuerySet, viewer: Viewer, purpose: str) -> QuerySet:  # type: ignore[type-arg] # noqa: ARG002
+        """Filter rows to the viewer's own and those of people whose records the viewer may read."""
         own = Q(**{f"{self.person}__uuid": viewer.person}) if viewer.person else Q(pk__in=[])
         return rows.filter(own | viewer.build_scope_filter("people.read", f"{self.person}__place_path"))
 
@@ -76,11 +79,12 @@ class DataRequestPolicy:
     """Access to data subject requests: the requester, and the staff who answer them."""
 
     def visible(self, rows: QuerySet[DataRequest], viewer: Viewer, purpose: str) -> QuerySet[DataRequest]:  # noqa: ARG002
+        """Filter data subject requests to the viewer's own and those at places where they have people.edit."""
         own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
         return rows.filter(own | viewer.build_scope_filter("people.edit"))
 
     def may(self, viewer: Viewer, verb: str, row: DataRequest) -> bool:
-        """Allow reading as in `visible`; answering needs the named permission at the request's place."""
+        """Allow reading a visible data request; answering needs the named permission at the request's place."""
         own = row.person is not None and str(row.person.uuid) == viewer.person
         if verb == "read":
             return own or viewer.can("people.edit", row.place_path)
@@ -91,7 +95,7 @@ class CertificatePolicy:
     """Access to certificates: their holder, and staff who manage volunteer hours at their place."""
 
     def visible(self, rows: QuerySet[Proof], viewer: Viewer, purpose: str) -> QuerySet[Proof]:
-        """Return the certificates the viewer manages and, except for the purpose `desk`, the viewer's own."""
+        """Return the certificates the viewer manages and, except on staff pages, the viewer's own."""
         keeping = viewer.build_scope_filter("hours.keep")
         if purpose == "desk" or not viewer.person or not keeping:
             return rows.filter(keeping)
@@ -103,10 +107,10 @@ class CertificatePolicy:
 
 
 class SensitivePolicy:
-    """Access to marks and identity numbers: the person, and staff with the sensitive data permission there."""
+    """Access to residents' tags and identity numbers: the person, and local staff with the sensitive permission."""
 
     def visible(self, rows: QuerySet[Mark], viewer: Viewer, purpose: str) -> QuerySet[Mark]:
-        """Return the rows within the viewer's permission and, for the purpose `read`, the viewer's own."""
+        """Return the sensitive rows within the viewer's permission and, when reading, the viewer's own."""
         keeping = viewer.build_scope_filter(SENSITIVE, "person__place_path")
         if purpose != "read" or not viewer.person or not keeping:
             return rows.filter(keeping)
@@ -119,14 +123,15 @@ class SensitivePolicy:
 
 
 class MarkKindPolicy:
-    """Access to mark kinds: approved ones are public, proposals only for staff who manage marks there."""
+    """Access to kinds of resident tag: approved ones are public, proposals only for local staff managing tags."""
 
     def visible(self, rows: QuerySet[MarkKind], viewer: Viewer, purpose: str) -> QuerySet[MarkKind]:  # noqa: ARG002
+        """Filter kinds of resident tag to approved ones and those at places where the viewer manages tags."""
         keeping = viewer.build_scope_filter(SENSITIVE)
         return rows.filter(keeping | Q(approved_at__isnull=False)) if keeping else rows
 
     def may(self, viewer: Viewer, verb: str, row: MarkKind) -> bool:
-        """Allow reading as in `visible`; anything else needs the named permission at the kind's place."""
+        """Allow reading a visible kind of resident tag; anything else needs the named permission at its place."""
         if verb == "read":
             return row.approved_at is not None or viewer.can(SENSITIVE, row.place_path)
         return viewer.can(verb, row.place_path)
@@ -138,6 +143,7 @@ class VacancyPolicy:
     VERBS = ("people.edit", "access.manage")
 
     def visible(self, rows: QuerySet[Vacancy], viewer: Viewer, purpose: str) -> QuerySet[Vacancy]:  # noqa: ARG002
+        """Filter vacant roles to those whose required permission the viewer holds at their place."""
         permitted = Q(pk__in=[])
         for verb in self.VERBS:
             permitted |= Q(verb=verb) & viewer.build_scope_filter(verb)

@@ -67,7 +67,7 @@ def register(name: str, source: ProfileSource) -> None:
 
 
 def register_visit_source(name: str, source: VisitSource, *, verb: str, since: VisitCondition | None = None) -> None:
-    """Register a source of last home visits by person's primary key, for holders of the permission `verb`.
+    """Register a function that gives each resident's last home visit, shown to holders of a permission.
 
     `since` returns a `Q` for people visited at or after a time, or ever. Without it the filter by last visit
     ignores these visits.

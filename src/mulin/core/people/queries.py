@@ -129,7 +129,7 @@ def _build_phone_filter(rows: QuerySet[Person], number: str) -> Q:
 
 
 def _get_single_community_path(viewer: Viewer, within: str) -> str:
-    """Return the one community the search covers, small enough to scan; "" if it covers the whole street."""
+    """Return the one community the search covers, small enough to scan; "" for the whole sub-district."""
     paths = {within} if within else {grant.path for grant in viewer.grants if grant.verb == "people.read"}
     near = min(paths, key=len, default="")
     return near if near.count("/") > 1 and all(path.startswith(near) for path in paths) else ""
@@ -144,7 +144,7 @@ def _build_address_filter(written: address.Address, within: str) -> Q:
 
 
 def build_second_home_filter(at: Q) -> Q:
-    """Return a `Q` for people with a second home that matches `at`, a condition on `people.Merge`."""
+    """Return a `Q` for people whose second home, known from a merged record, meets a condition."""
     return Q(pk__in=Merge.objects.filter(at, two_homes=True).values("other__merged_into"))
 
 

@@ -27,7 +27,7 @@ HANDOVERS = 20  # the newest; the resident's data copy has all
 
 @dataclass(frozen=True)
 class MarkDisplayRow:
-    """A resident's mark as shown on the record page on a given day."""
+    """A resident's tag (mark) as shown on the record page on a given day."""
 
     mark: Mark
     kind: MarkKind
@@ -35,22 +35,22 @@ class MarkDisplayRow:
 
     @property
     def tone(self) -> str:
-        """The mark's colour in lists and on the building page."""
+        """The colour of the resident's tag in lists and on the building page."""
         return TONES.get(self.mark.kind, "")
 
     @property
     def is_over(self) -> bool:
-        """Whether the mark's last day has passed."""
+        """Whether the last day on which the resident's tag applied has passed."""
         return self.mark.ends_on is not None and self.mark.ends_on < self.today
 
     @property
     def holds(self) -> bool:
-        """Whether the mark has begun and not yet ended."""
+        """Whether the resident's tag applies: it has begun and not yet ended."""
         return not self.is_over and (self.mark.starts_on or self.today) <= self.today
 
     @property
     def is_due(self) -> bool:
-        """Whether the mark is due for review."""
+        """Whether the resident's tag is due for review."""
         return not self.is_over and self.mark.check_due_on <= self.today
 
 
@@ -67,7 +67,7 @@ def _list_mark_rows(person: Person, viewer: Viewer, now: datetime) -> list[MarkD
 
 
 def _get_identity_number_state(person: Person) -> str:
-    """Return "kept" or "lost" for a stored identity number's key, or "" if none is stored; decrypts nothing."""
+    """Return whether an identity number's encryption key is "kept" or "lost"; "" if no number. Decrypts nothing."""
     key = IdentityNumber.objects.filter(person=person).values_list("under_key", flat=True).first()
     return (
         "" if key is None else "kept" if any(one.name == key for one in encryption.list_encryption_keys()) else "lost"
@@ -91,7 +91,7 @@ def build_personal_details_context(person: Person, viewer: Viewer, now: datetime
 
 
 def list_personal_details_links(person: Person, context: dict[str, Any]) -> list[Link]:
-    """Return the menu links (更多操作) that edit a resident's details, identity number and marks."""
+    """Return the menu links (更多操作) that edit a resident's details, identity number and tags."""
 
     def build_action_link(label: str, name: str, icon: str, query: str = "") -> Link:
         return Link(label, reverse(f"people:{name}", args=[person.uuid]) + query, icon, _("基本信息和标签"))

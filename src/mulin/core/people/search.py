@@ -20,7 +20,7 @@ _phone_lookups: Registry[str, Callable[[str], QuerySet[Any, Any]]] = Registry()
 
 
 def register_number_lookup(name: str, lookup: Callable[[str], int | None]) -> None:
-    """Register a function that returns the key of the person whose card or other document has a number, or None."""
+    """Register a function that finds a person's primary key from the number of a card or other document."""
     _number_lookups.add(name, lookup)
 
 
@@ -39,7 +39,7 @@ def find_card_holder(text: str) -> int | None:
 
 
 def list_phone_matches(digits: str) -> list[QuerySet[Any, Any]]:
-    """Return each app's subquery for the keys of the people who gave it this telephone number."""
+    """Return each app's subquery for the primary keys of people who gave that app this telephone number."""
     return [lookup(digits) for lookup in _phone_lookups.values()]
 
 

@@ -58,7 +58,7 @@ def _erase_handovers(person: Person, by: Viewer, now: datetime) -> ErasureResult
 
 
 def _resolve_sensitive_merge_conflicts(work: MergeContext) -> None:
-    """Refuse to merge differing identity numbers; of two open marks of a kind, the later review wins."""
+    """Refuse to merge differing identity numbers; of two current tags of a kind, keep the later reviewed."""
     numbers = [
         encryption.decrypt_identity_number(row)
         for row in IdentityNumber.objects.filter(person__in=(work.kept, work.other))
@@ -80,7 +80,7 @@ def _resolve_sensitive_merge_conflicts(work: MergeContext) -> None:
 
 
 def register_sensitive_data() -> None:
-    """Register identity numbers, marks and handovers for data copies, erasure and merging."""
+    """Register identity numbers, residents' tags and data handovers for data copies, erasure and merging."""
     personal_data.register(
         "marks",
         gettext_lazy("身份证号和登记的情况"),

@@ -29,14 +29,14 @@ class IdentityNumber(models.Model):
 
 
 class MarkKind(models.Model):
-    """A kind of resident mark: its name, purpose, legal ground and review period in months.
+    """A kind of tag (mark) on residents' records: its name, purpose, legal ground and review period in months.
 
     Rows are a community's own columns. The shipped kinds are unsaved instances in `people.mark_kinds`, so every
     installation has them.
     """
 
     class Type(models.TextChoices):
-        """The value type of a mark kind: a flag or a text."""
+        """The value type of a kind of resident tag: a flag or a text."""
 
         FLAG = "flag", _("有或没有")
         TEXT = "text", _("一项内容")
@@ -60,22 +60,22 @@ class MarkKind(models.Model):
 
     @property
     def is_shipped(self) -> bool:
-        """Whether this kind is built into Mulin and applies everywhere."""
+        """Whether this kind of resident tag is built into Mulin and applies everywhere."""
         return self.pk is None
 
     @property
     def title(self) -> str:
-        """The kind's name in the user's language; custom names are not translated."""
+        """The name of this kind of resident tag in the user's language; custom names are not translated."""
         return self._translate(self.name)
 
     @property
     def purpose_text(self) -> str:
-        """The kind's purpose in the user's language."""
+        """The purpose of this kind of resident tag, in the user's language."""
         return self._translate(self.purpose)
 
     @property
     def ground_text(self) -> str:
-        """The kind's legal ground in the user's language."""
+        """The legal ground for recording this kind of resident tag, in the user's language."""
         return self._translate(self.ground)
 
     def _translate(self, text: str) -> str:
@@ -83,22 +83,22 @@ class MarkKind(models.Model):
 
 
 class MarkQuerySet(models.QuerySet["Mark"]):
-    """Filters for residents' marks by date and community."""
+    """Filters for residents' tags (marks) by date and community."""
 
     def in_force_on(self, on: date) -> MarkQuerySet:
-        """Return the marks in force on a day, even if their review is overdue."""
+        """Return the residents' tags (marks) in force on a day, even if their review is overdue."""
         begun = models.Q(starts_on=None) | models.Q(starts_on__lte=on)
         return self.filter(begun, models.Q(ends_on=None) | models.Q(ends_on__gte=on))
 
     def in_use(self) -> MarkQuerySet:
-        """Exclude marks of a community's custom kind whose resident now lives in another community."""
+        """Exclude tags of one community's custom kind if the resident now lives in another community."""
         home = models.ExpressionWrapper(models.OuterRef("person__place_path"), models.CharField())
         kinds = MarkKind.objects.filter(code=models.OuterRef("kind")).alias(home=home)
         return self.filter(~models.Exists(kinds.exclude(home__startswith=models.F("place_path"))))
 
 
 class Mark(models.Model):
-    """A dated fact about a resident. `kind` is the code of a `MarkKind`; `value` is a detail such as 二级.
+    """A dated tag on a resident's record; `kind` is a `MarkKind`'s code, `value` a detail such as a grade (二级).
 
     Both days are included. `starts_on` is empty when nobody knows since when it holds.
     """

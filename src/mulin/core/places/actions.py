@@ -54,7 +54,7 @@ def clean_place_code(kind: str, code: str) -> str:
 
 
 def validate_place_level(above: str | None, kind: str) -> None:
-    """Refuse a kind of place that cannot stand under a parent of the kind `above` (None: no parent)."""
+    """Refuse a kind of place that cannot stand under the given kind of parent (None: no parent)."""
     if kind not in Kind.values:
         raise Refusal(_("没有这一类地方。"))
     if kind == Kind.STREET:
@@ -95,7 +95,7 @@ def add_place(
     lon_e7: int | None = None,
     shape: str = "",
 ) -> Place:
-    """Add a place under a parent; as reference data, it gets no register entry."""
+    """Add a place under a parent; being reference data, it is not logged in the register."""
     validate_place_level(parent.kind if parent else None, kind)
     require_permission_at(by, "places.edit", parent.path if parent else "")
     return _create_place(parent, kind, code, name, name_en=name_en, phone=phone, point=(lat_e7, lon_e7), shape=shape)
@@ -201,7 +201,7 @@ def rename_place(
     estate: str | None = None,
     based_on: str = "",
 ) -> Place:
-    """Rename a place and update the other fields given; only a compound has an `estate`. Writes no entry.
+    """Rename a place and update the other given fields (`estate` only for a compound), with no register entry.
 
     The code stays, because register numbers begin with it. A building's doors are renamed with it.
     """

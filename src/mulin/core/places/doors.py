@@ -16,5 +16,5 @@ def _load_door_paths(within: str) -> dict[str, list[str]]:
 
 
 def group_doors_by_building(span: MonthRange) -> dict[str, list[str]]:
-    """Return the door paths of each building by its path, loaded once per indicator run."""
+    """Return the paths of each building's flats, by building path; loaded once per run of the statistics."""
     return span.memoize("doors", lambda: _load_door_paths(span.path))

@@ -22,7 +22,7 @@ _COMMUNITY_PARAMETERS = ("community", "place")
 
 
 class GridListing:
-    """The grid filter and column of one list, hidden if there are no grids; `column` is a row's place path."""
+    """A list's filter and column for grids (workers' areas), hidden if none exist; `column` is the place path."""
 
     def __init__(self, request: Request, verb: str, column: str = "place_path") -> None:
         self.request, self.verb, self.column = request, verb, column
@@ -30,7 +30,7 @@ class GridListing:
 
     @cached_property
     def grids(self) -> list[Grid]:
-        """Return the viewer's grids, limited to the communities by which the list is filtered."""
+        """Return the viewer's grids (workers' areas), limited to the communities the list is filtered by."""
         query = self.request.GET
         homes = tuple(path for name in _COMMUNITY_PARAMETERS for path in query.getlist(name) if path) or ("",)
         return [
@@ -45,13 +45,13 @@ class GridListing:
         return len({grid.place_path for grid in self.grids}) == 1
 
     def filter_rows(self, rows: Rows, ticked: list[str]) -> Rows:
-        """Keep the rows that lie in the selected grids."""
+        """Keep the rows that lie in the selected grids (workers' areas)."""
         if isinstance(rows, QuerySet):
             return rows.filter(reduce(or_, (build_grid_condition(value, self.column) for value in ticked)))
         return [row for row in rows if self.map.get_filter_value(resolve_attribute_path(row, self.column)) in ticked]
 
     def count_rows(self, rows: Rows) -> Counter[str]:
-        """Count the rows of each grid."""
+        """Count the list's rows in each grid (a worker's area)."""
         if isinstance(rows, QuerySet):
             paths = Counter(path for _pk, path in rows.order_by().values_list("pk", self.column))
         else:
@@ -69,7 +69,7 @@ class GridListing:
         return ChoiceFilter(PARAMETER, _("网格"), choices, apply=self.filter_rows, count=count)
 
     def build_column(self, read_path: Callable[[Any], str] | None = None) -> Column:
-        """Return the grid column; `read_path` is needed if `Listing.prepare` wraps the rows."""
+        """Return the column of each row's grid; `read_path` gets the place path of rows that the list wraps."""
         return Column(
             _("网格"),
             lambda row: self.map.get_grid_name(

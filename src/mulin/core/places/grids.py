@@ -124,7 +124,7 @@ def describe_grid_area(places: Iterable[Place]) -> str:
 
 
 def select_places_with_grid() -> QuerySet[Any]:
-    """Return all places with the alias `in_grid`: the key of the nearest grid at or above each."""
+    """Return all places with a query alias (`in_grid`) for the key of their own or nearest ancestor's grid."""
     link = "grid_link__grid"
     return Place.objects.alias(in_grid=Coalesce(link, f"parent__{link}", f"parent__parent__{link}"))
 

@@ -21,7 +21,7 @@ VERB = "people.edit"  # who may say where somebody lives may say which grid that
 
 @dataclass
 class GridAssignment:
-    """The grid changes of an import: new grids, new links, and links moved to another grid."""
+    """An import's changes to grids (workers' areas): new grids, newly assigned places and reassigned places."""
 
     grids: list[Grid] = field(default_factory=list)
     links: list[GridPlace] = field(default_factory=list)
@@ -29,7 +29,7 @@ class GridAssignment:
 
 
 def _choose_places_to_link(listed: Mapping[Place, Grid], known: GridMap) -> dict[Place, Grid]:
-    """Link whole buildings where that equals linking their doors, or where the building has no grid yet."""
+    """Assign a whole building to a grid if that equals assigning its flats, or if it has no grid yet."""
     chosen = {place: grid for place, grid in listed.items() if place.kind != Kind.DOOR}
     buildings = defaultdict[Place, dict[Place, Grid]](dict)
     for door, grid in listed.items():

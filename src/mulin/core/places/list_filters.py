@@ -39,6 +39,6 @@ def build_compound_filters(viewer: Viewer, verb: str, column: str = "place_path"
 
 
 def build_exact_place_filters(viewer: Viewer, verb: str, column: str = "place_path") -> list[ChoiceFilter]:
-    """Return a filter by exact place, in which the sub-district means only its own rows; none for one place."""
+    """Return a filter by exact place (the sub-district excludes its communities); none if there is one place."""
     places = [(place.path, place.title) for place in list_permitted_places(viewer, verb)]
     return [ChoiceFilter("place", _("社区"), places, column)] if len(places) > 1 else []

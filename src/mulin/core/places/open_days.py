@@ -74,7 +74,7 @@ class HoursHistory:
     def is_now_outside_hours(
         self, facility: Facility, starts: datetime, ends: datetime, *, arranged_at: datetime
     ) -> bool:
-        """Return whether a time was within the opening hours when it was arranged, and no longer is.
+        """Return whether an appointment was within the opening hours when it was made, and no longer is.
 
         An event arranged outside the hours from the start has its own key to the room.
         """

@@ -106,7 +106,7 @@ class _HoursParser:
         self.bare = False  # the last rule named no days
 
     def assign_times_to_days(self) -> None:
-        """Assign the pending times to the pending days; without days, to the previous rule's, else to all.
+        """Assign the times just parsed to the days named; without any, to the previous rule's days, else to all.
 
         A later rule wins, but opens no day that was closed. It only adds to earlier hours where it is for the
         same days, an afternoon or an evening. 每天 adds too, and skips the days whose hours it would overwrite.
@@ -147,7 +147,7 @@ class _HoursParser:
         self.afternoon = self.daily = self.bare = False
 
     def _end_clause(self, mark: str) -> None:
-        """Handle the end of a clause or a bracket."""
+        """Handle the end of a clause or a bracket in the text of opening hours."""
         if self.but:  # 除周一
             self._apply_closed_or_open("", closed=True)
         elif self.times and mark == ";":
@@ -199,7 +199,7 @@ class _HoursParser:
         return len(last) == 4 and not len(self.times) % 2 and last[0] < last[2] < last[3] < last[1]
 
     def _check_slot(self, word: str) -> None:
-        """Reject a comma inside a time slot, and cut a completed break out of the slot before it."""
+        """Reject a comma inside a time range, and cut a break (such as lunch) out of the range before it."""
         if "," in word and len(self.times) % 2:  # 8、10点 are two times
             raise _UnparsableHours
         if self.pause and self._ends_with_break():

@@ -21,7 +21,7 @@ class PlaceEntryWriter:
         self.writer, self.thread = writer, thread
 
     def add_entry(self, verb: str, **facts: Any) -> None:
-        """Add an entry to the place's thread; the facts must name no person."""
+        """Add a register entry to the place's history (thread); its payload must name no person."""
         self.writer.add_entry(self.thread, verb, facts)
         self.writer.update_thread(self.thread)
 

@@ -185,7 +185,7 @@ def search_places(text: str, *, viewer: Viewer, within: str = "") -> QuerySet[Pl
 
 
 def has_door_with_prefix(key: str) -> bool:
-    """Return whether any door's name begins with the key; SQLite gets a range, as `LIKE` uses no index there."""
+    """Return whether any flat's name begins with a prefix; SQLite gets a range, as `LIKE` uses no index in it."""
     doors = Place.objects.filter(kind=Kind.DOOR)
     if connection.vendor == "sqlite":
         return doors.filter(name_key__gte=key, name_key__lt=key + chr(sys.maxunicode)).exists()
@@ -223,13 +223,13 @@ def find_places_matching_address(within: str, written: address.Address) -> list[
 
 
 def build_door_code_filter(written: address.Address) -> Q:
-    """Return a Q for the doors an address may mean: with its entrance, without one, or with any if none is given."""
+    """Return a Q for the flats an address may mean: with its entrance, without one, or any if it gives none."""
     wanted = Q(code=written.code) | Q(code=written.door)
     return wanted if written.unit else wanted | Q(code__endswith=f"-{written.door}")
 
 
 def find_matching_doors(building: Place, written: address.Address) -> list[Place]:
-    """Return a building's doors that an address may mean: the exact code, else without or with any entrance."""
+    """Return a building's flats that an address may mean: an exact match, else without or with any entrance."""
     found = list(
         Place.objects.filter(build_door_code_filter(written), parent=building, kind=Kind.DOOR).order_by("path")
     )

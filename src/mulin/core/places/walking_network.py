@@ -190,7 +190,7 @@ def _snap_rows_to_network(net: reach.Network, rows: Iterable[Any]) -> tuple[list
 
 
 def _get_or_build_network(version: str, survey: int, edits: tuple[WayEdit, ...]) -> WalkingNetwork:
-    """Return the network with its buildings, shared by days with the same edits; it changes less than facilities."""
+    """Return the walking network with its buildings, cached apart from facilities for days with equal edits."""
     key = (version, tuple(row.pk for row in edits))
     if key in _cached_networks:
         return _cached_networks[key]

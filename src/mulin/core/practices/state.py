@@ -40,7 +40,7 @@ class FeatureSwitches:
     begun: dict[str, dict[str, date]] = field(default_factory=dict)
 
     def is_on(self, code: str, path: str) -> bool:
-        """Return whether a feature is on at a place: by the community's setting, else the street's, else on."""
+        """Return whether a feature is on at a place: by its community's setting, else the sub-district's, else on."""
         above = [(len(place), on) for place, on in self.settings.get(code, {}).items() if path.startswith(place)]
         return max(above)[1] if above else True
 
@@ -50,7 +50,7 @@ class FeatureSwitches:
         return max(above)[1] if above else date.min
 
     def is_on_within(self, code: str, path: str) -> bool:
-        """Return whether a feature is on at a place or anywhere below; the empty path is the whole street."""
+        """Return whether a feature is on at a place or anywhere below; "" means the whole sub-district."""
         settings = self.settings.get(code, {})
         below = (on for place, on in settings.items() if place.startswith(path))
         return self.is_on(code, path or self.street) or any(below)
@@ -100,6 +100,7 @@ class _SwitchCache:
     listening: WeakSet[Any] = field(default_factory=WeakSet)
 
     def count_notification(self, _notification: object = None) -> None:
+        """Count a PostgreSQL notification that a feature was switched on or off."""
         self.notified += 1
 
 
@@ -107,7 +108,7 @@ _memory = _SwitchCache()
 
 
 def load_feature_switches() -> FeatureSwitches:
-    """Replay the register's switch entries; a setting for the street replaces those of its communities."""
+    """Load feature on/off settings from the register; one for the sub-district replaces its communities'."""
     found, last = FeatureSwitches(), 0
     entries = Entry.objects.filter(verb__in=(ON, OFF)).order_by("seq")
     for seq, verb, at, text in entries.values_list("seq", "verb", "at", "payload"):

@@ -22,7 +22,7 @@ LONGEST_TEXT = 400
 
 @dataclass(frozen=True, kw_only=True)
 class GroupPost:
-    """A ready-made post for a chat group about a thread; `name` identifies it, and `call` invites to its link."""
+    """A ready-made chat group message about a record; `name` identifies it, `call` invites readers to its link."""
 
     kind: str
     title: str

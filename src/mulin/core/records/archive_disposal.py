@@ -44,7 +44,7 @@ def list_disposal_labels(row: Appraisal) -> list[str]:
 
 
 def record_due_archives(*, now: datetime) -> None:
-    """Record which archive classes have expired rows on no disposal list, so that staff get a task."""
+    """Record which archive categories have expired rows not yet listed for destruction, so staff get a task."""
     in_hand = set(Appraisal.objects.filter(ended_at=None).exclude(agreed=False).values_list("kind", flat=True))
     unlisted = (kept for kept in retention.list_data_categories() if kept.archive and kept.name not in in_hand)
     due = [kept.name for kept in unlisted if retention.list_expired_rows(kept, now=now)[:1]]

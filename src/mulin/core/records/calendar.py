@@ -30,7 +30,7 @@ DEFAULT_PLANNING_HORIZON = timedelta(days=180)  # the farthest that a unit promi
 
 
 class MovedDay(NamedTuple):
-    """An agreed date at some place that a calendar change moves; it names no resident."""
+    """An agreed date, such as a loan's, that a change of holidays moves; it names a place but no resident."""
 
     where: str
     was: date

@@ -71,7 +71,7 @@ def list_check_notes() -> list[Finding]:
 
 
 def report_thread_differences(where: str, differences: Iterator[str], *, part: str = "") -> Iterator[int | Finding]:
-    """Yield a finding for each difference in one thread, then one step of progress.
+    """Yield a finding wherever stored rows differ from a thread's replayed entries, then a progress step.
 
     `differences` is a generator that replays the thread's entries and says how its rows differ. A step that
     the rules refuse is a finding too; `part` prefixes its sentence where several checks replay one thread.
@@ -117,7 +117,7 @@ def _verify_hash_chain() -> Iterator[int | Finding]:
 
 
 def _verify_daily_codes() -> Iterator[int | Finding]:
-    """Verify every sealed day's checksum, and that the chain head it sealed is still in the register."""
+    """Verify each closed day's checksum, and that the last hash it covered is still in the register."""
     before = ""
     heads = {day: json.loads(day.heads).get(REGISTER) for day in Day.objects.order_by("date")}
     wanted = Entry.objects.filter(seq__in={head["seq"] for head in heads.values() if head})
@@ -132,7 +132,7 @@ def _verify_daily_codes() -> Iterator[int | Finding]:
 
 
 def _verify_sealed_texts() -> Iterator[int | Finding]:
-    """Verify that each sealed text matches the MAC in its entry, or was erased by a recorded redaction."""
+    """Verify that each erasable personal text matches its entry's MAC, or was erased by a recorded redaction."""
     redacted: set[str] = set()
     for payload in Entry.objects.filter(verb="redacted").values_list("payload", flat=True).iterator():
         redacted.update(json.loads(payload)["sealed"])

@@ -37,7 +37,7 @@ FIRST_YEAR = 1900
 
 @dataclass(frozen=True)
 class CorrectableDate:
-    """A correctable date or datetime: the column `name`, or the fact that `entry` (type, ordinal, key) locates.
+    """A date or datetime staff can correct: a column, or a register entry's value found by type, ordinal, key.
 
     It cannot lie after `typed_at`, or after now; with `planned` it may. `derive` gives the other facts of its entry
     that were computed from it.

@@ -36,7 +36,7 @@ def build_daily_checksum_input(day: date, heads: str, before: str) -> str:
 
 
 def record_daily_checksum(day: date, *, now: datetime) -> Day:
-    """Seal a day that is over or being closed, with a checksum of the chain heads as they stood at its end.
+    """Close a day in the register with a checksum of each hash chain's last hash at the day's end.
 
     A day that is already sealed is returned unchanged. Days are sealed in order; earlier unsealed days
     are not made up for.
@@ -57,7 +57,7 @@ def record_daily_checksum(day: date, *, now: datetime) -> Day:
 
 
 def record_missing_daily_checksums(today: date, *, now: datetime) -> list[Day]:
-    """Seal every day before today since the last sealed one, or since the register's first entry."""
+    """Record a checksum for each day before today, from the last that has one or the register's first entry."""
     sealed_last = Day.objects.order_by("-date").values_list("date", flat=True).first()
     if sealed_last:
         day = sealed_last + timedelta(days=1)
@@ -73,7 +73,7 @@ def record_missing_daily_checksums(today: date, *, now: datetime) -> list[Day]:
 
 
 def find_day_by_checksum(typed: str) -> Day | None:
-    """Return the sealed day with a checksum typed from paper, or None."""
+    """Return the closed register day whose checksum was typed in from paper, or None."""
     wanted = canon.normalize_typed_code(typed)
     grouped = "-".join(wanted[start : start + 4] for start in range(0, len(wanted), 4))
     return Day.objects.filter(code=grouped).first()

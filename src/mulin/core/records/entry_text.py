@@ -20,7 +20,7 @@ _resident_labels: Registry[str, str | Promise] = Registry()
 
 
 def register(kinds: Iterable[str], teller: EntryDescriber) -> None:
-    """Register the function that gives a sentence and detail text for the entries of these kinds of thread."""
+    """Register the function that words register entries (sentence and detail) for these kinds of thread."""
     for kind in kinds:
         _describers_by_kind.add(kind, teller)
 

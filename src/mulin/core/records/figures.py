@@ -44,11 +44,11 @@ class QuotableFigure:
 
     @property
     def caveats(self) -> tuple[QuotableFigure, ...]:
-        """Return the figures that are shown beside this one."""
+        """Return the companion statistics that are shown beside this one to put it in context."""
         return (self.against,) if isinstance(self.against, QuotableFigure) else self.against or ()
 
     def count_caveats(self, place: str, first: date, last: date) -> list[tuple[Text, int]]:
-        """Return the title and number of each figure beside this one, unless it is withheld."""
+        """Return the title and value of each companion statistic shown beside this one, unless it is withheld."""
         counted = ((one.title, one.ask(place, first, last)) for one in self.caveats)
         return [(title, number) for title, number in counted if number is not None]
 

@@ -51,7 +51,7 @@ def last_day_of_month(month: date) -> date:
 
 @dataclass(frozen=True)
 class MonthRange:
-    """A range of whole months, both days included; a definition may omit what is not at or below `path`."""
+    """A range of whole months for statistics, both ends included; data outside the place `path` may be omitted."""
 
     first: date
     last: date
@@ -73,7 +73,7 @@ class MonthRange:
         return {f"{column}__gte": self.start, f"{column}__lt": self.end}
 
     def memoize(self, key: str, make: Callable[[], T]) -> T:
-        """Compute a value once per key, for all the definitions that share this range."""
+        """Compute a value once per key, for all the indicators that are counted over this range of months."""
         if key not in self.memo:
             self.memo[key] = make()
         found: T = self.memo[key]

@@ -85,7 +85,7 @@ class Sealed(models.Model):
 
 
 class SealKey(models.Model):
-    """The MAC key of one sealed text, backed up separately and deleted when the text is erased."""
+    """The MAC key of one erasable personal text, backed up separately and deleted when the text is erased."""
 
     sealed = models.OneToOneField(Sealed, on_delete=models.CASCADE, related_name="key")
     secret = models.BinaryField()
@@ -246,7 +246,7 @@ class Measured(models.Model):
 
 
 class Findable(models.Model):
-    """The searchable text of one object: its key is the kind's range plus the object's own (`search.kinds`).
+    """One object's row in the search index, keyed by its type's offset plus its own key (`search.kinds`).
 
     `text` holds the normal form only where PostgreSQL cannot keep every position of the terms.
     """

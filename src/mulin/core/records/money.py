@@ -129,7 +129,7 @@ def record_money_for_threads(
 def record_money_lines(
     thread: Thread, sums: Iterable[MoneyLineInput], *, by: Viewer, now: datetime, key: str = ""
 ) -> list[Money]:
-    """Record money lines of one thread, as `record_money_for_threads` does."""
+    """Record lines of income or expense on one thread, with one register entry."""
     return record_money_for_threads(((thread, one) for one in sums), by=by, now=now, key=key)
 
 

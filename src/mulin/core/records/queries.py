@@ -73,7 +73,7 @@ def find_latest_sealed_day() -> Day | None:
 
 @dataclass(frozen=True)
 class DayVerification:
-    """The result of comparing a sealed day with the current register."""
+    """The result of comparing a closed day's published checksum with the current register."""
 
     day: Day
     seq: int
@@ -88,7 +88,7 @@ class DayVerification:
 
 
 def compare_day_with_register(day: Day) -> DayVerification:
-    """Recompute a sealed day's checksum and compare its chain head with the register.
+    """Recompute a closed day's checksum and compare the last hash it covered with the register.
 
     The head matches if that entry still has the sealed hash; `mulin verify` checks that the earlier
     entries lead to it.

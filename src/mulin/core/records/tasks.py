@@ -135,7 +135,7 @@ class Task:
 
 @dataclass(frozen=True)
 class Recusal:
-    """A conflict of interest: a viewer must leave to colleagues the `verb` tasks whose key is among `rows`."""
+    """A conflict of interest: the tasks, by permission and key, that a viewer must leave to colleagues."""
 
     verb: str
     rows: Callable[[Viewer], QuerySet[Any]]

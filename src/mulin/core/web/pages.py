@@ -47,7 +47,7 @@ class PageAccess:
     program: bool = False
 
     def admits(self, viewer: Viewer) -> bool:
-        """Return whether the viewer may open the page; the gate then decides which rows are visible."""
+        """Return whether the viewer may open the page; row-level policies then decide which rows are visible."""
         if self.everybody:
             return True
         if self.verb:

@@ -84,7 +84,7 @@ class ActionSubject:
 
 
 def choose_base_template(viewer: Viewer) -> str:
-    """Return the staff base template, or the residents' one, with larger type, for a viewer without grants."""
+    """Return the staff base template, or the residents' one, with larger type, for a viewer with no staff role."""
     return "desk.html" if viewer.grants else "base.html"
 
 

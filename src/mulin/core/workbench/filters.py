@@ -100,7 +100,7 @@ class ChoiceFilter:
 
 
 def build_any_choice_filter(match: Callable[[str], Q]) -> Callable[[Any, list[str]], Rows]:
-    """Return an `apply` for a `ChoiceFilter` that keeps the rows which meet any selected condition."""
+    """Return a filter function for a `ChoiceFilter` that keeps the rows meeting any selected condition."""
     return lambda rows, ticked: rows.filter(reduce(or_, map(match, ticked)))
 
 

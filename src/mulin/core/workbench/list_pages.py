@@ -199,7 +199,7 @@ class ListRequest:
 
     @property
     def counts(self) -> list[tuple[Text, int, str, bool]]:
-        """Return each counting filter's choices: label, row count under the other filters, URL, and if selected."""
+        """Return the choices of filters that show counts: label, rows under the other filters, URL, if selected."""
         found = []
         for one in self.listing.filters if self.form.is_valid() else ():
             if isinstance(one, ChoiceFilter) and one.count:

@@ -32,7 +32,7 @@ def build_register_timeline(
     keep: Callable[[EntryData], bool] | None = None,
     limit: int | None = None,
 ) -> list[TimelineItem]:
-    """Return a timeline of a thread's newest `limit` entries that `keep` accepts, naming staff but no residents.
+    """Return a timeline of a thread's newest register entries that pass a filter, naming staff but no residents.
 
     `titles` gives the staff wording and the icon of an entry type; without one, the public register's is used.
     """

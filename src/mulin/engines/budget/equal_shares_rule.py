@@ -38,7 +38,7 @@ class _EqualSharesRun:
         self.spent = sum(poll.costs[key] for key in self.chosen)
 
     def _compute_price(self, key: str) -> tuple[int, int] | None:
-        """Return the cost left once poorer backers have paid all they have, and the number of voters sharing it."""
+        """Return an option's cost left once its poorer voters have paid all they have, and how many share it."""
         due, payers = self.poll.costs[key] * self.scale, self.poll.ticks[key]
         purses, sizes = self.purses, self.poll.sizes
         for group in sorted(self.poll.backers[key], key=purses.__getitem__):
@@ -49,7 +49,7 @@ class _EqualSharesRun:
         return None
 
     def _buy_next_option(self) -> bool:
-        """Buy the option whose cost is shared most evenly; return False if no option is affordable."""
+        """Fund the budget option whose cost its voters share most evenly; False if none is affordable."""
         best: Fraction | None = None
         prices = {}
         for key in sorted(self.parts, key=self.parts.__getitem__):

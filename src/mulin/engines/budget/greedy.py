@@ -10,7 +10,7 @@ from mulin.engines.budget.outcome import Line, Outcome, State, group_identical_b
 
 
 def _choose_greedily(costs: Mapping[str, int], ticks: Mapping[str, int], money: int) -> tuple[list[str], list[str]]:
-    """Return the options chosen in order of ticks, and the tied options at which choosing stopped, if any."""
+    """Return the budget options chosen in order of votes, and any tied options at which choosing stopped."""
     chosen: list[str] = []
     ranked = sorted((key for key in costs if ticks[key]), key=lambda key: -ticks[key])
     for _ticks, level in groupby(ranked, key=ticks.__getitem__):
@@ -23,7 +23,7 @@ def _choose_greedily(costs: Mapping[str, int], ticks: Mapping[str, int], money: 
 
 
 def _count_missing_ticks(key: str, costs: Mapping[str, int], ticks: Mapping[str, int], money: int) -> int:
-    """Return the fewest extra ticks that would get an option chosen, or 0 if no number would.
+    """Return the fewest extra votes that would get a budget option chosen, or 0 if no number would.
 
     Only drawing level with another option, or passing it, can change anything, and more ticks never harm.
     """
@@ -33,7 +33,7 @@ def _count_missing_ticks(key: str, costs: Mapping[str, int], ticks: Mapping[str,
 
 
 def most_ticks(costs: Mapping[str, int], ballots: Iterable[Iterable[str]], money: int) -> Outcome:
-    """Choose budget options in order of ticks, skipping those that no longer fit or have no tick.
+    """Choose budget options in order of votes (ticks), skipping those that no longer fit or have no vote.
 
     Choosing stops at options that are level and each fit, but not all together: people decide about the rest.
 

@@ -81,7 +81,7 @@ class Outcome:
 def group_identical_ballots(
     costs: Mapping[str, int], ballots: Iterable[Iterable[str]], money: int
 ) -> tuple[Counter[frozenset[str]], dict[str, int]]:
-    """Count identical ballots together, and count each option's ticks.
+    """Count identical ballots together, and count each option's votes.
 
     Raises ValueError for a cost that is not positive, negative money or a tick for an unknown option.
     """

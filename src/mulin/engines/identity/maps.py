@@ -91,7 +91,7 @@ def _overlaps_map_area(points: Sequence[tuple[float, float]]) -> bool:
 
 
 def _find_free_tile_position(spot: tuple[float, float], taken: Sequence[tuple[float, float]]) -> tuple[float, float]:
-    """Return the nearest position on the map where a destination's tile covers no other tile."""
+    """Return the nearest position on the map where a destination's icon covers no other icon."""
     half = TILE / 2 + 3
     low, right, high = HEADER_HEIGHT + half, PANEL_WIDTH - half, PANEL_HEIGHT - LIST_HEIGHT - half
     for ring in range(12):
@@ -150,7 +150,7 @@ def _draw_base_map(drawing: Drawing, face: Face, around: Surroundings, view: _Ma
 def _draw_street_names(
     drawing: Drawing, around: Surroundings, view: _MapProjection, inks: tuple[Letters, Rgb], taken: list[Metres]
 ) -> None:
-    """Label each street once, along its longest straight segment that is clear of tiles."""
+    """Label each street once, along its longest straight segment that is clear of destination icons."""
     letters, ink = inks
     pieces: dict[str, list[tuple[float, Metres, Metres]]] = {}
     for line in around.lines:
@@ -186,7 +186,7 @@ def _draw_street_names(
 
 
 def _draw_destination_tiles(drawing: Drawing, face: Face, around: Surroundings, view: _MapProjection) -> list[Metres]:
-    """Draw the reader's position and each destination's tile, and return the positions used.
+    """Draw the reader's position and each destination's icon on the map, and return the positions used.
 
     A tile that had to move away from its spot is tied to it by a line.
     """
@@ -238,7 +238,7 @@ def _draw_scale_bar(drawing: Drawing, face: Face, type_: Type, scale: float) -> 
 
 
 def heads_up(face: Face, type_: Type, around: Surroundings, heading: int, note: str = "") -> Drawing:
-    """Draw a heads-up map on a 600 by 900 mm panel, with destinations and walking minutes listed below.
+    """Draw a 600 by 900 mm map turned the way its reader faces, with destinations and walking minutes below.
 
     Parameters
     ----------

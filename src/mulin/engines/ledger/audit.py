@@ -52,13 +52,14 @@ class _Audit:
         self.found.append(Finding(code, number, detail))
 
     def is_row_in_effect(self, row: Row) -> bool:
-        """Return whether a visit's row is still in effect, judging only by reversals and settlements."""
+        """Return whether a visit's journal row still counts, judging only by reversals and settlements."""
         if row.number in self.reversed_by:
             return False
         answer = self.settled_by.get(row.number)
         return answer is None or (self.rows[answer].phase == "settled" and answer not in self.reversed_by)
 
     def check_row(self, row: Row) -> None:
+        """Audit one journal row and replay it, recording each inconsistency."""
         self._check_hash_chain(row)
         self._check_references_and_approval(row)
         if row.first != self.first:
@@ -123,7 +124,7 @@ class _Audit:
                 self.add_finding("floor", row.number, f"account={number} room={account.room}")
 
     def _check_ceilings(self) -> None:
-        """Check account ceilings after a command's last row, when any surplus has gone to the pool."""
+        """Check accounts' maximum balances after a command's last row, once any surplus went to the shared pool."""
         last = self.rows.get(self.number - 1)
         for number in () if last is None else (last.src, last.dst):
             account = self.accounts.get(number or 0)

@@ -10,7 +10,7 @@ from mulin.engines.ledger.state import CreditedService, LedgerDraft
 
 
 def creditable(visit: Visit, policy: Policy) -> int | None:
-    """Return the most minutes a visit may earn: the time served within the plan and its grace, times the rate.
+    """Return the most minutes a visit may earn: time served, capped at the plan plus a margin, times the rate.
 
     Returns
     -------
@@ -100,7 +100,7 @@ def validate_earning_visit(
 
 
 def find_review_reason(draft: LedgerDraft, command: Command, policy: Policy) -> str | None:
-    """Return why a valid earning must be held for review: `circle`, `burst` or None."""
+    """Return why earned time is held for review: mutual help (`circle`), a surge (`burst`), or None."""
     visit = command.visit
     if visit is None:
         return None

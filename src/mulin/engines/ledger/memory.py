@@ -38,7 +38,7 @@ class MemoryStore:
         self._whole.clear_undo_log()
 
     def load_locked(self, wanted: Needs) -> State:
-        """Return the part of the ledger that `wanted` names."""
+        """Return the part of the ledger (accounts, rows, visits) that some commands need."""
         whole = self._whole
         named = {whole.rows[whole.keys[key]].first for key in wanted.keys if key in whole.keys}
         members = [row for first in named for row in iter_command_rows(whole.rows, first)]

@@ -101,7 +101,7 @@ def in_force(policies: Iterable[Policy], at: int) -> Policy | None:
 
 
 class Flaw(NamedTuple):
-    """A flaw in a set of policies: `gap`, `overlap`, `empty` (ends before it starts), `twice` or `rate`."""
+    """A flaw in dated time bank rules: `gap`, `overlap`, `empty` (dates reversed), `twice` or `rate`."""
 
     code: str
     policy: str

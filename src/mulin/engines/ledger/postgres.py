@@ -78,7 +78,7 @@ class PostgresStore:
                 connection.rollback()  # nothing was written, or something went wrong
 
     def load_locked(self, wanted: Needs) -> State:
-        """Lock the ledger's head row, which serialises all writers, and load the part that `wanted` names."""
+        """Lock the ledger's head row, which serialises all writers, and load the part that the commands need."""
         begin = "BEGIN; " if self._own and self.connection.autocommit else ""
         answer = self._execute_in_one_round_trip(
             f"{begin}SELECT {self._prefix}_load(%s::bigint[], %s::text[], %s::text[], %s::text[], %s, %s)",

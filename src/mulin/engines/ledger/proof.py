@@ -105,7 +105,7 @@ def certificate(rows: Sequence[Row], person: str, since: int, until: int) -> Hou
 
 
 def proves(proof: HoursProof, printed: Seal) -> bool:
-    """Return whether a certificate of hours matches a printed seal; needs neither the ledger nor a secret."""
+    """Return whether a certificate of hours matches the ledger's printed fingerprint; needs no ledger or secret."""
     numbers = [item.row.number for item in proof.rows]
     return (
         proof.seal == printed

@@ -27,7 +27,7 @@ class Posted(NamedTuple):
 
     @property
     def row(self) -> Row:
-        """Return the journal row that carries the command's own key."""
+        """Return the command's main journal row, which carries its idempotency key."""
         return next(row for row in self.rows if "#" not in row.key)
 
 

@@ -29,7 +29,7 @@ def _validate_reversal(draft: LedgerDraft, command: Command, row: Row) -> Refuse
 
 
 def _reverse_row(writer: CommandRowWriter, row: Row) -> Refused | None:
-    """Move one row's minutes back; the debt account lends any minutes the payer no longer has."""
+    """Move a journal row's minutes back; the debt account lends any minutes the payer no longer has."""
     draft = writer.draft
     payer, receiver, minutes = row.dst or 0, row.src, row.minutes
     # Rows that the engine added to a command, such as surplus, have keys of the form key#1.

@@ -96,7 +96,7 @@ class SqliteStore:
         return self.connection.execute(self._sql[name], values).fetchall()
 
     def load_locked(self, wanted: Needs) -> State:
-        """Load the part of the ledger that `wanted` names; the immediate transaction serves as the lock."""
+        """Load the part of the ledger that the commands need; the immediate transaction serves as the lock."""
         rows = self._run_named_query("rows", json.dumps(wanted.keys))
         numbers = json.dumps([row[0] for row in rows])
         ids = {*wanted.accounts} | {account for row in rows for account in row[4:6] if account is not None}

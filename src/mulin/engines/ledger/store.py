@@ -90,7 +90,7 @@ class Store(Protocol):
         ...
 
     def load_locked(self, wanted: Needs) -> State:
-        """Lock the ledger's head row, which serialises all writers, and load the part that `wanted` names."""
+        """Lock the ledger's head row, which serialises all writers, and load the part that the commands need."""
         ...
 
     def flush(self, rows: Sequence[Row], accounts: Sequence[Account], texts: Mapping[int, str]) -> None:

@@ -30,7 +30,7 @@ def _serialize_evidence(visit: Visit | None, relation: str | None, age: int | No
 
 
 def move_surplus_to_pool(writer: CommandRowWriter, account: int, minutes: int, store_cap: int | None) -> Refused | None:
-    """Move any balance above the store cap or the ceiling to the account's pool, at most `minutes`."""
+    """Move up to `minutes` of a balance above the savings cap or account maximum to its shared pool account."""
     draft = writer.draft
     holder = draft.accounts[account]
     limits = [] if holder.ceiling is None else [holder.ceiling - holder.held_in]

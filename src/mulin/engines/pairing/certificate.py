@@ -39,7 +39,7 @@ class Certificate:
 
     @property
     def gap(self) -> int:
-        """Return the most seconds by which the plan can be worse than the best plan."""
+        """Return the most by which the pairing plan's cost, in seconds, can exceed that of the best plan."""
         return self.objective - self.bound
 
     @property

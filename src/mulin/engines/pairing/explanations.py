@@ -105,7 +105,7 @@ def explain(problem: Problem, plan: Plan, household: str, *, most: int = 3) -> W
 
 
 def shadow_prices(problem: Problem, plan: Plan) -> dict[int, int]:
-    """Return, per location, the seconds saved by one more helper like a local one who takes one household.
+    """Return, per location, the cost in seconds that one more local helper, taking one household, would save.
 
     Parameters
     ----------

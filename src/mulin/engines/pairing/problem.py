@@ -109,7 +109,7 @@ class Problem:
 
     @cached_property
     def start(self) -> Ints:
-        """Return the index at which each household's edges start, shape (K + 1,)."""
+        """Return where each household's candidate pairs start in the edge arrays, shape (K + 1,)."""
         return np.searchsorted(self.rows, np.arange(len(self.households) + 1)).astype(np.int64)
 
     @cached_property
@@ -124,7 +124,7 @@ class Problem:
 
     @cached_property
     def unmet(self) -> int:
-        """Return the big-M penalty, larger than all other costs together, so that coverage outranks seconds.
+        """Return the base penalty for a missing helper, above all other costs together, so coverage comes first.
 
         With weights r*M a cover of greatest weight is lexicographically greatest over the risk classes, because
         the sets that can be covered together are the independent sets of a matroid.
@@ -190,7 +190,7 @@ class Chain:
 
 
 def compute_effective_costs(problem: Problem, stability: int) -> Ints:
-    """Return the edge costs with `stability` seconds taken off the current pairs."""
+    """Return the candidate pairs' costs, with a bonus of `stability` seconds taken off the existing pairs."""
     if not stability or problem.current is None:
         return problem.cost
     return problem.cost - stability * problem.current.astype(np.int64)

@@ -109,7 +109,7 @@ def repair(
 
 
 def _reset_changed_households(work: ResidualNetwork, again: set[int]) -> list[int]:
-    """Reset the prices and unmet counts of changed households; return one entry per unmet unit to place."""
+    """Reset changed households' dual prices and shortfalls; return one entry per helper still to assign."""
     waiting: list[int] = []
     problem, cost = work.problem, work.cost
     for place in sorted(again):

@@ -248,7 +248,7 @@ class ResidualNetwork:
         return path
 
     def raise_helper_price(self, helper: int) -> None:
-        """Raise the price of a new helper, or of one with an extra slot, to the most any household would pay."""
+        """Raise the dual price of a new helper, or one with more capacity, to the most a household would pay."""
         if helper not in self._edges_of:
             self._edges_of[helper] = np.flatnonzero(self.problem.cols == helper)
         edges = self._edges_of[helper]

@@ -144,7 +144,7 @@ def rota(wishes: Sequence[Wish], slots: Sequence[Slot], *, away: Collection[tupl
 def _schedule_helper_week(
     wishes: Sequence[Wish], known: dict[str, Slot], block: dict[str, int], free: set[str]
 ) -> tuple[list[Duty], list[tuple[str, str, int]]]:
-    """Schedule one helper's week as a flow: wish -> day of the wish -> block of time -> sink."""
+    """Schedule one helper's week as a network flow from wanted visits through days to blocks of time."""
     source, sink, count = 0, 1, 2
     days: dict[tuple[int, int], int] = {}
     blocks: dict[int, int] = {}

@@ -85,7 +85,7 @@ def contract_segments(a: Ints, b: Ints, keep: Bools) -> Chains:
 
 
 def _rank_half_edges(successor: Ints) -> tuple[Ints, Ints, Ints]:
-    """Return each half-edge's last half-edge and its distance from it, and the half-edges that lie on rings."""
+    """Return each half-edge's chain end and its steps to that end, and the half-edges on closed loops."""
     jump = successor.copy()
     rank = (successor != np.arange(len(successor))).astype(np.int64)
     open_before = -1

@@ -143,7 +143,7 @@ def costs(net: Network, walker: Walker, minute: int | None = None) -> Costs:
 
 
 def compute_level_times(length_mm: Ints, flags: Ints, walker: Walker) -> tuple[NDArray[np.float64], NDArray[np.bool_]]:
-    """Return the milliseconds for level ways with the given flags, and which ways are blocked at any gradient."""
+    """Return the walking milliseconds on flat ground for ways with these flags, and which are always blocked."""
     flat = length_mm * 1000.0 / walker.speed_mm_s
     steps, ramp = (flags & Way.STEPS) > 0, (flags & Way.RAMP) > 0
     on_ramp = steps & ramp & walker.wheels

@@ -105,7 +105,7 @@ def _read_chunk(source: IO[bytes] | gzip.GzipFile) -> bytes:
 
 
 def read_settlements(path: Path) -> list[Settlement]:
-    """Return the named settlements of an extract, once under the Chinese name and once under the local one.
+    """Return an OSM extract's named towns and villages, once under the Chinese name and once under the local.
 
     Raises
     ------

@@ -101,7 +101,7 @@ class Reach:
     time_ms: tuple[Times, ...]
 
     def index(self, need: str) -> int:
-        """Return the position of a facility type in `needs`.
+        """Return the index of a facility type among the types that were searched.
 
         Raises
         ------
@@ -115,6 +115,7 @@ class Reach:
 
     @cached_property
     def _tree_cache(self) -> dict[int, tuple[Ints, Ints]]:
+        """The cached shortest-path trees, by index of the facility type."""
         return {}
 
     def tree(self, number: int) -> tuple[Ints, Ints]:

@@ -260,7 +260,7 @@ def _explain_unreachable(reach: Reach, number: int, door: Snap, name: str) -> Ro
 
 
 def _find_blocking_obstacle(reach: Reach, number: int, door: Snap) -> Obstacle | None:
-    """Route a walker whom nothing stops, and return the first obstacle on that route for the real walker."""
+    """Find the route that ignores all obstacles, and return the first one on it that stops this pedestrian."""
     cost = reach.cost
     bold = replace(
         cost.walker,

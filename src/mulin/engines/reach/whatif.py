@@ -21,7 +21,7 @@ Times = NDArray[np.int32]
 
 @dataclass(frozen=True)
 class Delta:
-    """A hypothetical change, with the walking times that it alters.
+    """A hypothetical change to paths or facilities, with the walking times that it alters.
 
     Parameters
     ----------
@@ -135,7 +135,7 @@ def _find_facility_starts(cost: Costs, points: Snap) -> SearchStarts:
 
 
 def _find_changed_arcs(before: Costs, after: Costs) -> tuple[list[tuple[int, int]], list[tuple[int, int]]]:
-    """Return the search graph's arcs (row, column) that became slower and faster; a new link's count as faster."""
+    """Return the walking graph's arcs (row, column) that got slower and faster; new links count as faster."""
     topology, size = after.net.topology, before.net.size
     old = after.to_goal * 0 + UNREACHED
     # A link only appends junctions: the old slots keep their order among themselves.
@@ -172,7 +172,7 @@ def _find_invalidated_junctions(
 
 
 def _seed_from_faster_arcs(time: Times, after: Costs, lost: Ints, faster: Iterable[tuple[int, int]]) -> SearchStarts:
-    """Return search starts at the far ends of faster arcs that leave a junction whose time is still valid."""
+    """Return Dijkstra start points at the ends of faster arcs from junctions whose walking time still holds."""
     kept = np.concatenate([time < UNREACHED, np.zeros(after.net.size - len(time), bool)])
     kept[lost] = False
     arcs = [(row, column, after.net.topology.get_arc_slot(row, column)) for row, column in faster if kept[row]]
@@ -185,7 +185,7 @@ def _concatenate_starts(one: SearchStarts, other: SearchStarts) -> SearchStarts:
 
 
 def _seed_from_valid_neighbours(time: Times, after: Costs, lost: Ints) -> SearchStarts:
-    """Return search starts at the invalidated junctions that have a neighbour whose time is still valid."""
+    """Return as Dijkstra start points the junctions with a stale walking time that adjoin an up-to-date one."""
     topology = after.net.topology
     count = np.diff(topology.indptr)[lost]
     slot = np.repeat(topology.indptr[lost] - (np.cumsum(count) - count), count) + np.arange(int(count.sum()))
@@ -197,7 +197,7 @@ def _seed_from_valid_neighbours(time: Times, after: Costs, lost: Ints) -> Search
 def _recompute_changed_times(
     after: Costs, before: Times, lost: Ints, seeds: SearchStarts, limit: int
 ) -> tuple[Ints, Times]:
-    """Search again from the seeds and the invalidated area's border; return changed junctions and their times."""
+    """Rerun Dijkstra from start points and the stale area's edge; return changed junctions and walking times."""
     old = np.concatenate([before, np.full(after.net.size - len(before), UNREACHED, np.int32)])
     time = old.copy()
     time[lost] = UNREACHED

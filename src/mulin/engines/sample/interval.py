@@ -28,7 +28,7 @@ class Share:
 
 
 def share(weights: Sequence[int], chosen: Sequence[bool], unseen: Sequence[int] = ()) -> Share:
-    """Return the weighted share of answers that chose an option, with Wilson's interval at the effective size.
+    """Return an option's weighted share of survey answers, with a Wilson interval at effective sample size.
 
     The effective sample size is Kish's (Survey Sampling, 1965, 11.7: what unequal weights cost), each squared weight
     multiplied by the finite population correction 1 - n/N of its stratum (Cochran, Sampling Techniques, 3rd edition

@@ -45,7 +45,7 @@ def proportional(counts: Mapping[str, int], total: int, *, least: int = 2) -> di
 
 
 def _cap_allocations(given: Mapping[str, int], left: int) -> dict[str, int]:
-    """Trim the allocations, serving the largest first, so that their sum does not exceed `left`."""
+    """Trim the strata's sample sizes, serving the largest first, so that their sum is at most `left`."""
     kept = {}
     for name in sorted(given, key=lambda name: (-given[name], name)):
         kept[name] = min(given[name], left)

@@ -8,7 +8,7 @@ Cell = tuple[int, int]
 
 
 def cover_list(counts: Sequence[int], k: int) -> list[bool]:
-    """Return which counts in a list must be suppressed when the list's total is published.
+    """Return which counts in a list must be hidden for privacy when the list's total is published.
 
     Counts from 1 to k - 1 are hidden. When what is hidden together is under k, or stands alone, the next smallest goes
     too. Zeros say nothing about anybody and stay.
@@ -53,7 +53,7 @@ def cover_table(table: Sequence[Sequence[int]], k: int) -> list[list[bool]] | No
 
 
 def _iter_exposed_cells(table: Sequence[Sequence[int]], hidden: set[Cell], k: int) -> Iterator[tuple[Cell, str]]:
-    """Yield each suppressed cell that the totals would reveal, with where another cell must be suppressed."""
+    """Yield each hidden table cell that the totals would reveal, with where a further cell must be hidden."""
     for r, c in sorted(hidden):
         if sum(table[r][other] for row, other in hidden if row == r) < k:
             yield (r, c), "row"
@@ -64,7 +64,7 @@ def _iter_exposed_cells(table: Sequence[Sequence[int]], hidden: set[Cell], k: in
 
 
 def _is_on_suppressed_cycle(hidden: set[Cell], cell: Cell) -> bool:
-    """Return whether other suppressed cells connect a cell's row to its column."""
+    """Return whether a chain of other hidden table cells connects a cell's row to its column."""
     rows, columns, grown = {cell[0]}, set[int](), True
     others = hidden - {cell}
     while grown:
@@ -78,7 +78,7 @@ def _is_on_suppressed_cycle(hidden: set[Cell], cell: Cell) -> bool:
 def _choose_complementary_cell(
     table: Sequence[Sequence[int]], hidden: set[Cell], loose: Cell, where: str
 ) -> Cell | None:
-    """Return the next cell to suppress: the smallest non-zero one in the row or column, or one closing a cycle."""
+    """Return the next table cell to hide: the smallest non-zero in the row or column, or one closing a cycle."""
     free = [
         (r, c)
         for r, row in enumerate(table)

@@ -40,7 +40,7 @@ class Weights:
 
 
 def weigh(base: Sequence[int], margins: Sequence[tuple[Sequence[str], Mapping[str, int]]]) -> Weights:
-    """Rake base weights to known population margins, trim extreme weights, and report the loss of precision.
+    """Fit survey weights to known population totals (raking), trim extremes, and report the precision lost.
 
     Raking is iterative proportional fitting (Deming and Stephan 1940); where it converges its weights are those nearest
     to the base weights in Kullback's sense (Deville and Särndal 1992, case 2), which is how the tests find them again.

@@ -59,7 +59,7 @@ def run_branch_and_bound(
     *,
     kernel: bool = True,
 ) -> BranchAndBoundResult:
-    """Close the optimality gap by depth-first branch and bound, trying each site in before out.
+    """Close the optimality gap by depth-first branch and bound, trying each site first open, then closed.
 
     Parameters
     ----------
@@ -155,7 +155,7 @@ def _get_remaining_sites(status: SiteStatus, p: int) -> NDArray[np.bool_]:
 
 
 def _choose_branching_site(status: SiteStatus, often: NDArray[np.float64]) -> int:
-    """Return the free site that the subgradient steps picked closest to half of the time."""
+    """Return the undecided site to branch on: the one that subgradient steps chose nearest half the time."""
     free = np.flatnonzero(status == FREE)
     doubt = np.abs(often[free] - 0.5)
     return int(free[np.argmin(doubt)])

@@ -124,7 +124,7 @@ def verify_centre(
 
 
 def _build_uncovered_problem(question: MedianProblem, value: int) -> MedianProblem:
-    """Build a p-median that costs 1 per demand at distance `value` or more; a plan of cost 0 would beat `value`."""
+    """Build a p-median problem counting demand points at least `value` away; cost 0 means a shorter radius."""
     return MedianProblem((question.cost >= value).astype(np.int64), question.sites, question.fixed, question.p)
 
 
@@ -140,7 +140,7 @@ def _prove_radius_optimal(
 
 
 def _choose_farthest_first(question: MedianProblem) -> Ints:
-    """Choose the fixed sites, then repeatedly add the best site for the farthest demand."""
+    """Choose the required sites, then repeatedly add the best site for the farthest demand point."""
     chosen = np.flatnonzero(question.fixed).tolist()
     near = question.cost[:, chosen].min(axis=1) if chosen else question.cost.max(axis=1) + 1
     while len(chosen) < question.p:

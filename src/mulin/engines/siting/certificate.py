@@ -46,7 +46,7 @@ class Certificate:
 
     @property
     def cases(self) -> int:
-        """Return the number of branch-and-bound nodes; 1 means that the root's prices alone are the proof."""
+        """Return the number of branch-and-bound nodes in the optimality proof; 1 means no branching was needed."""
         return len(self.branch)
 
 
@@ -103,7 +103,7 @@ def compute_certified_bound(problem: MedianProblem, certificate: Certificate, up
 def bound_branch_node(
     cost: Ints, price: Ints, status: SiteStatus, *, scale: int, p: int, upper: int, earn: Ints | None = None
 ) -> tuple[int, SiteStatus]:
-    """Return one branch-and-bound node's bound (at most `upper`) and its sites' status after variable fixing.
+    """Return a branch-and-bound node's lower bound (at most `upper`) and which sites are then forced in or out.
 
     `earn` is what every site earns at the prices, where that is known already.
     """

@@ -110,7 +110,7 @@ def verify_cover(
     fixed: Iterable[int] = (),
     forbidden: Iterable[int] = (),
 ) -> bool:
-    """Check a covering plan without a solver."""
+    """Check a plan of sites that should reach the most people (maximal covering), without a solver."""
     question = build_cover_problem(cost, p, radius, weight=weight, fixed=fixed, forbidden=forbidden)
     total = len(question.cost) if weight is None else int(np.asarray(weight).sum())
     return (

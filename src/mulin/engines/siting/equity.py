@@ -30,7 +30,7 @@ UNITS = 10**9  # a known plan costs so many units: n rounded costs are off by at
 
 @dataclass(frozen=True)
 class Equity:
-    """A siting plan that minimises the Kolm-Pollak equivalent walking time.
+    """A siting plan that minimises the inequality-averse mean (Kolm-Pollak equivalent) of walking times.
 
     Parameters
     ----------
@@ -65,7 +65,7 @@ def equity(
     max_nodes: int = 20_000,
     kernel: bool = True,
 ) -> Equity:
-    """Choose p sites with the least Kolm-Pollak equivalent of the walking times.
+    """Choose p sites that minimise the inequality-averse mean (Kolm-Pollak equivalent) of walking times.
 
     Parameters
     ----------
@@ -116,7 +116,7 @@ def equity(
 
 
 def compute_equity_costs(seconds: Ints, people: Ints, kappa: float, log_unit: float) -> Ints:
-    """Return the exponential Kolm-Pollak costs, rounded to whole units, shape (n, m).
+    """Return the (n, m) inequality-averse (Kolm-Pollak) exponential walking costs, rounded to whole units.
 
     A single demand that costs more than a whole known plan is in no best plan: such costs are cut there, exactly.
     """

@@ -61,13 +61,13 @@ class AscentResult:
 
 
 def compute_site_earnings(cost: Ints, price: Ints, scale: int) -> Ints:
-    """Return each site's scaled Lagrangian earnings at the given demand prices, shape (m,)."""
+    """Return each site's scaled gain in the Lagrangian relaxation at the given multipliers, shape (m,)."""
     earned: Ints = np.minimum(cost * scale - price[:, None], 0).sum(axis=0)
     return earned
 
 
 def compute_lagrangian_bound(price: Ints, earn: Ints, status: SiteStatus, p: int) -> int:
-    """Return the scaled lower bound on every choice of sites that respects those fixed in or out.
+    """Return the scaled lower bound on the cost of any choice of sites that respects those forced in or out.
 
     >>> compute_lagrangian_bound(np.array([5, 5]), np.array([-3, -1, -2]), np.zeros(3, np.int8), 1)
     7
@@ -79,7 +79,7 @@ def compute_lagrangian_bound(price: Ints, earn: Ints, status: SiteStatus, p: int
 
 
 def fix_sites_by_reduced_cost(bound: int, earn: Ints, status: SiteStatus, p: int, target: int) -> SiteStatus:
-    """Return the sites' status after fixing each free site whose other state costs at least the scaled target.
+    """Force each undecided site in or out if the opposite costs at least the scaled target; return all states.
 
     Without site r of the cheapest pick the next cheapest comes in; with site j the dearest of the pick goes.
     """

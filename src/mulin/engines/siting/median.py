@@ -203,7 +203,7 @@ def build_siting_result(
 
 
 def choose_price_scale(question: MedianProblem) -> int:
-    """Return the integer scale for prices: as fine as 64 bits allow, and at most 1024."""
+    """Return the integer scale for Lagrange multipliers: as fine as 64 bits allow, and at most 1024."""
     most = float(question.cost.max(axis=1).astype(float).sum()) * max(question.p, 1) + 1.0
     return max(1, min(1024, int(2.0**61 / most)))
 
@@ -218,7 +218,7 @@ def compute_root_prices(question: MedianProblem, upper: int, scale: int, *, kern
 
 
 def is_gap_closed(root: AscentResult, scale: int) -> bool:
-    """Return whether the root's prices alone prove the best known choice optimal."""
+    """Return whether the Lagrangian bound, before any branching, proves the best known sites optimal."""
     return root.bound >= (root.upper - 1) * scale + 1
 
 

@@ -40,12 +40,12 @@ class MedianProblem:
 
     @cached_property
     def order(self) -> NDArray[np.int32]:
-        """Return each demand's sites sorted by cost, the lower number first among equals, shape (n, m)."""
+        """Return each demand point's sites by ascending cost, ties by lower site number, shape (n, m)."""
         return np.argsort(self.cost, axis=1, kind="stable").astype(np.int32)
 
     @cached_property
     def sorted_cost(self) -> Ints:
-        """Return each demand's costs in ascending order, shape (n, m)."""
+        """Return each demand point's costs to all sites in ascending order, shape (n, m)."""
         return np.take_along_axis(self.cost, self.order.astype(np.int64), axis=1)
 
     def compute_total_cost(self, chosen: ArrayLike) -> int:

@@ -62,7 +62,7 @@ class Wish:
 
 @dataclass(frozen=True)
 class Programme:
-    """A room programme: the areas built and offered at each site, and the people served.
+    """A floor-area plan: the room areas built and offered at each site, and the people served.
 
     Parameters
     ----------
@@ -292,7 +292,7 @@ def check_programme(
     p: int | None = None,
     reach: Mapping[str, Iterable[str]] | None = None,
 ) -> list[str]:
-    """List the errors in a room programme; empty if every constraint holds and the figures are right."""
+    """List the errors in a floor-area plan for rooms; empty if all constraints hold and its figures are right."""
     kinds = {room.code: room for room in rooms}
     found = [] if len(plan.sites) <= (len(sites) if p is None else p) else ["用的地点比允许的多"]
     found += _list_area_violations(sites, kinds, plan)

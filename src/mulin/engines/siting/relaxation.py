@@ -21,7 +21,7 @@ ROUNDS = 4
 def refine_prices_by_lp(
     problem: MedianProblem, status: SiteStatus, price: Ints, scale: int
 ) -> tuple[Ints, Ints | None]:
-    """Return better scaled prices (n,) from the linear relaxation, and the choice of sites (p,) it favours.
+    """Return better scaled dual prices (n,) from the linear relaxation, and the p sites that it favours.
 
     If the relaxation is too large to solve, return the given prices and None.
     """

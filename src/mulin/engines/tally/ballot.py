@@ -67,11 +67,11 @@ class Ballot:
 
     @cached_property
     def lines(self) -> tuple[tuple[str, str], ...]:
-        """Return the post and candidate of every printed line."""
+        """Return the post (office) and the candidate of every line printed on the ballot."""
         return tuple((post.key, name) for post in self.posts for name in post.names)
 
     def check(self, reading: Reading) -> None:
-        """Raise ValueError if a reading's marks or write-in names do not fit this ballot."""
+        """Raise ValueError if the votes or write-in names read from a paper do not fit this ballot."""
         if reading.void:
             return
         if len(reading.marks) != len(self.lines) or reading.marks.strip(MARKS):

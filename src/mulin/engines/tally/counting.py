@@ -53,7 +53,7 @@ class Sums:
 
 
 class _PaperEvaluator:
-    """The counting rules applied to papers with the same write-ins, whose lines follow their post's own."""
+    """The evaluator of ballot papers with the same write-in names, each listed after its post's candidates."""
 
     def __init__(self, ballot: Ballot, rules: Rules, written: Iterable[tuple[str, str]]) -> None:
         self.ballot, self.rules, self.written = ballot, rules, set(written)
@@ -70,7 +70,7 @@ class _PaperEvaluator:
         self.twins = [found for found in places.values() if len(found) > 1 and rules.twice != Twice.BOTH]
 
     def _apply_struck_and_write_ins(self, typed: str) -> str:
-        """Return the marks of all lines, with struck candidates voided and write-ins added."""
+        """Return a ballot paper's vote on each line, with struck-off candidates voided and write-ins added."""
         printed, marks = iter(typed), ""
         for post, begin, end in self.spans:
             for name, mark in zip(post.names, printed, strict=False):
@@ -101,7 +101,7 @@ class _PaperEvaluator:
         return False
 
     def evaluate_paper(self, reading: Reading) -> tuple[str, set[str]] | None:
-        """Return a paper's effective marks and the posts it is void for, or None if the whole paper is void."""
+        """Return a ballot paper's countable votes and the posts it is void for, or None if it is wholly void."""
         self.ballot.check(reading)
         marks = self._apply_struck_and_write_ins(reading.marks) if self.written or self.ballot.struck else reading.marks
         spoiled: set[str] = set()
@@ -147,7 +147,7 @@ def effective(ballot: Ballot, rules: Rules, reading: Reading) -> Reading:
 def _build_vote_totals(
     ballot: Ballot, papers: int, void: int, posts: dict[str, int], seen: Counter[tuple[str, str, str]]
 ) -> Sums:
-    """Build the totals from the marks counted on valid parts of papers; the rest of each line is blank."""
+    """Build the vote totals from the valid parts of ballot papers; a candidate's remainder counts as blank."""
     order = {post.key: rank for rank, post in enumerate(ballot.posts)}
     written = {(post, name) for post, name, _mark in seen} - set(ballot.lines)
     lines = []

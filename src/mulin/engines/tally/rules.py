@@ -48,7 +48,7 @@ class WriteIns(StrEnum):
 
 @dataclass(frozen=True)
 class Rules:
-    """The rules for counting a vote; by default over half must vote, and over half of the papers elect.
+    """The vote-counting rules; by default over half must vote, and a winner needs over half the papers.
 
     Attributes
     ----------
@@ -97,7 +97,7 @@ class Rules:
 
 
 def fewest_standing(seats: int, more: Share | None = None) -> int:
-    """Return the minimum number of candidates: one more than the seats, or the share `more` of the seats more.
+    """Return the minimum number of candidates: the seats plus one, or plus the fraction `more` of the seats.
 
     Examples
     --------

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True)
 class Share:
-    """A threshold of `of` in `out_of`: at least that fraction, or more than it if `strictly`.
+    """A fractional threshold, such as two thirds, that must be reached or, if `strictly`, exceeded.
 
     >>> Share(2, 3).least(21), Share(1, 2, strictly=True).least(14)
     (14, 8)

@@ -28,7 +28,7 @@ class Suggestion:
 
 @dataclass(frozen=True)
 class Ranking:
-    """Suggested categories, best first; `margin` is the first one's lead, `sure` whether that lead suffices."""
+    """Suggested categories, best first, with the first one's lead in score and whether that lead is decisive."""
 
     suggestions: tuple[Suggestion, ...]
     margin: float
@@ -86,5 +86,5 @@ def categorise(model: Model, text: str, *, title: str = "", most: int = 3, reaso
 
 
 def get_message_kind(title: str, detail: str) -> str:
-    """Return which parts a message has (`title`, `detail` or `both`); each kind has its own margin."""
+    """Return whether a message has a `title`, a `detail` or `both`; each case has its own confidence threshold."""
     return ("both" if detail else "title") if title else "detail"

@@ -19,7 +19,7 @@ _GAIN = 1e-9
 
 
 def detect_communities(graph: scipy.sparse.csr_matrix, gamma: float, cap: int) -> npt.NDArray[np.int64]:
-    """Partition a weighted graph's nodes into groups that are denser than gamma.
+    """Partition a weighted graph's nodes into groups whose edge density exceeds the resolution gamma.
 
     Parameters
     ----------

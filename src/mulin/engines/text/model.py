@@ -134,7 +134,7 @@ class Model:
 def train(
     examples: Iterable[Example], words: Mapping[str, Iterable[str]] | None = None, *, measure: bool = True
 ) -> Model:
-    """Train a categoriser on examples and measure the margins above which it may file messages itself.
+    """Train a categoriser on examples, and measure the score leads above which it may file messages unaided.
 
     Parameters
     ----------

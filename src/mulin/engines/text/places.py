@@ -52,7 +52,7 @@ class Gazetteer:
         self._lengths = {first: sorted(known, reverse=True) for first, known in lengths.items()}
 
     def longest(self, text: str, start: int) -> tuple[int, tuple[str, ...]] | None:
-        """Return the end and the places of the longest name that begins at `start` of a case-folded text."""
+        """Return the end and matching places of the longest place name at `start` of a case-normalised text."""
         for length in self._lengths.get(text[start], ()):
             end = start + length
             places = self._places.get(text[start:end]) if end <= len(text) else None

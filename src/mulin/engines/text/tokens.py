@@ -248,7 +248,7 @@ def build_query_from_spellings(words: Iterable[Sequence[str]]) -> Query:
 
 
 def _format_query_terms(spelling: str) -> tuple[str, str, str]:
-    """Return one spelling as an FTS5 phrase, as a tsquery phrase, and as a tsquery without positions."""
+    """Return a search word as an SQLite FTS5 phrase, a PostgreSQL tsquery phrase, and an unordered tsquery."""
     terms = index_terms(spelling).split()
     is_prefix = len(spelling.rsplit(maxsplit=1)[-1]) == 1
     terms = terms if is_prefix else terms[:-1]  # the run may go on in the text

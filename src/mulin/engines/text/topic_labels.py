@@ -65,7 +65,7 @@ def find_shared_phrases(
 
 
 def _pick_best_phrase(texts: Sequence[str], felt: Sequence[npt.NDArray[np.float64]], *, lone: bool) -> str:
-    """Return the phrase with the greatest weight times the logarithm of its accessor variety, or an empty one.
+    """Return the phrase scoring highest by weight times log(variety of adjacent characters), or an empty one.
 
     Where no piece has any variety all are fragments of one sentence: one of them is a name only if there is no other.
     """

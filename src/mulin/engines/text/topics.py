@@ -138,7 +138,7 @@ def topics(
 
 
 def _compute_topic_heat(said: Sequence[Message], now: datetime, half_life: timedelta) -> tuple[float, int]:
-    """Return a topic's time-decayed count of people and its plain count; future times count as now."""
+    """Return how many people wrote on a topic, both time-decayed and plain; future times count as now."""
     latest: dict[str, datetime] = {}
     for message in said:
         latest[message.reporter] = max(message.time, latest.get(message.reporter, message.time))

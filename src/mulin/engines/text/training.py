@@ -35,7 +35,7 @@ class TrainingSet:
     count: int
 
     def train_classifiers(self, use: npt.NDArray[np.bool_]) -> tuple[NgramClassifier, NgramClassifier]:
-        """Train the title and detail classifiers, each on both titles and details, which name the same things."""
+        """Train the title and detail classifiers, each on both kinds of text, since these share their vocabulary."""
         texts: list[str] = []
         classes: list[int] = []
         shares: list[np.float32] = []

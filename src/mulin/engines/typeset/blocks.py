@@ -22,7 +22,7 @@ MOST_BARS = 60
 
 @dataclass(frozen=True)
 class Facts:
-    """A block of labels and values; an empty value prints as a line to write on, `large` reads from afar."""
+    """A printed block of labels and values; an empty value prints as a line to write on, `large` in big type."""
 
     rows: Sequence[tuple[str, str]]
     large: bool = False
@@ -37,7 +37,7 @@ class Facts:
 
 @dataclass(frozen=True)
 class Point:
-    """One numbered point, with a smaller line below it."""
+    """One item of a printed numbered list, with a line of smaller text below it."""
 
     text: str
     note: str = ""
@@ -49,7 +49,7 @@ class Point:
 
 @dataclass(frozen=True)
 class Points:
-    """A block of numbered points."""
+    """A numbered list in a printed document."""
 
     points: Sequence[Point]
 

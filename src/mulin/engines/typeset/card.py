@@ -12,7 +12,7 @@ from mulin.engines.typeset.qr import draw_qr_code
 
 @dataclass(frozen=True, kw_only=True)
 class Card:
-    """A neighbour card of 85.6 by 54 mm (ISO/IEC 7810 ID-1), printed ten to an A4 page with cut marks.
+    """A resident's card of 85.6 by 54 mm (ISO/IEC 7810 ID-1), printed ten to an A4 page with cut marks.
 
     There is no field for a PIN, and that is on purpose: it travels in a `Letter` of its own.
 

@@ -63,7 +63,7 @@ class TextSanitizer:
 
     @property
     def missing(self) -> tuple[str, ...]:
-        """Return the names of the replaced characters, each once, in order of appearance."""
+        """Return the names of the characters that no font could draw, each once, in order of appearance."""
         return tuple(map(describe_character, self._missing))
 
     def make_printable(self, text: str, room: int | None = None) -> str:

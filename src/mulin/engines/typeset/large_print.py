@@ -18,7 +18,7 @@ MOST_POINTS = 40
 
 @dataclass(frozen=True)
 class Heading:
-    """A heading within the text."""
+    """A heading within a large-print document."""
 
     text: str
 

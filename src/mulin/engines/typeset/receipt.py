@@ -21,7 +21,7 @@ SECRET_LENGTH = 8
 
 @dataclass(frozen=True, kw_only=True)
 class Slip:
-    """A receipt for a resident's report; the secret code is below the fold and the public details above it.
+    """A paper receipt for a resident's report: public details above a folding line, the secret code below.
 
     Attributes
     ----------

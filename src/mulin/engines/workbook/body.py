@@ -72,6 +72,7 @@ class _RowClassifier:
         self.started = False
 
     def read_row_signature(self, row: int) -> list[str]:
+        """Return a row's values as normalised texts without spaces, for comparison with other rows."""
         return [remove_spaces_nfkc(str(value)) for value in self.grid.read_row(row).values()]
 
     def read_content(self, row: int) -> dict[int, Value]:
@@ -88,6 +89,7 @@ class _RowClassifier:
         return len(self.grid.read_row(row)) == len(self.signature) and self.read_row_signature(row) == self.signature
 
     def is_total(self, row: int, content: dict[int, Value]) -> bool:
+        """Return whether a row is a total: labelled as one, or without text and summing the rows above."""
         texts = [value for value in content.values() if isinstance(value, str)]
         if texts:
             first, *second = map(remove_spaces_nfkc, texts[:2])  # the first may be the name of a group
@@ -115,6 +117,7 @@ class _RowClassifier:
         return not numbered and (self.ruled or (len(content) == 1 and len(first) > 20))
 
     def is_new_table(self, row: int) -> bool:
+        """Return whether a row looks like the header of another table."""
         labels = list_heading_candidates(self.grid, row)
         return len(labels) == len(self.grid.list_texts(row)) > 1 and count_known_headings(self.grid, row, None) >= max(
             3, len(labels) / 2
@@ -167,6 +170,7 @@ class _RowClassifier:
         return not self.started or self.is_entry(row + 1)
 
     def is_entry(self, row: int) -> bool:
+        """Return whether a row holds data, and is neither a footer nor the header of another table."""
         content = self.read_content(row)
         return bool(content) and not self.is_footer_row(row, content) and not self.is_new_table(row)
 

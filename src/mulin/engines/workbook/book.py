@@ -38,7 +38,7 @@ EPOCHS = {False: datetime.fromisoformat("1899-12-30"), True: datetime.fromisofor
 
 
 class Saved(NamedTuple):
-    """A saved workbook, and the formula cells (such as Sheet1!I9) without a result until a spreadsheet opens it."""
+    """A saved workbook, with the formula cells (such as Sheet1!I9) left for a spreadsheet program to compute."""
 
     data: bytes
     uncomputed: list[str]

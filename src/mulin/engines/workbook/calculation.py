@@ -44,6 +44,7 @@ class _Calculation:
         self.results: dict[tuple[int, int], RawValue] = {}
 
     def get_sheet_calculation(self, sheet: str) -> _Calculation:
+        """Return the formula evaluator of the named worksheet, or raise `NoResultError` if there is none."""
         if sheet.casefold() not in self.others:
             raise NoResultError
         return self.others[sheet.casefold()]
@@ -80,6 +81,7 @@ class _Calculation:
         return result
 
     def store_results(self) -> Iterator[str]:
+        """Compute and store each formula's result, yielding the references of the cells left without one."""
         for key in sorted(self.formulas):  # from the top, so that a chain of rows needs no deep recursion
             with suppress(NoResultError):
                 self.compute_cell(key)

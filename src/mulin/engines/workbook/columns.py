@@ -27,7 +27,7 @@ SAMPLED_ROWS = 50  # entries that are looked at
 
 
 def _read_header_text(grid: SheetView, heads: TableHeader, row: int, column: int) -> str:
-    """Return the header above a column; one centred over several columns without a merge is in the first."""
+    """Return a column's header text; a header centred over several unmerged columns is read from the first."""
     if (text := grid.read_text(row, column)) or row == heads.rows[-1]:
         return text
     lowest = heads.rows[-1]
@@ -77,7 +77,7 @@ def _read_comments(book: Workbook, grid: SheetView) -> dict[str, str]:
 
 
 def _read_code_lists(book: Workbook, grid: SheetView) -> dict[str, tuple[str, ...]]:
-    """Return the code lists on a workbook's dictionary sheets, keyed by the heading above each."""
+    """Return the lists of allowed values on a workbook's lookup sheets, keyed by the heading above each."""
     lists = {}
     for sheet in book.sheets:
         if sheet is not grid.sheet and re.search("字典|代码|编码|选项|码表|数据源", sheet.name):
@@ -89,7 +89,7 @@ def _read_code_lists(book: Workbook, grid: SheetView) -> dict[str, tuple[str, ..
 
 
 def _find_notes_about_column(column: Column, others: Sequence[Column], sentences: Sequence[str]) -> list[str]:
-    """Return the parts of the notes about a column: from its heading up to the next clause about another."""
+    """Return the passages of a form's notes from a column's heading up to the next clause on another column."""
     picked = []
     names = [re.escape(one.heading) for one in others if len(one.heading) > 1 and one.heading not in column.heading]
     for sentence in sentences:

@@ -34,7 +34,7 @@ def serialize_cell_value(value: str | Decimal | bool) -> tuple[str, str]:  # noq
 
 
 class CopiedRows:
-    """Copies of a model row, placed directly below it, with its formats and formulas."""
+    """Copies of a template row in a worksheet, placed directly below it, with its formats and formulas."""
 
     def __init__(self, model: Element, count: int, styles: dict[int, int], formulas: dict[int, Element]) -> None:
         self.model, self.after = model, int(model.get("r"))

@@ -99,7 +99,7 @@ def _read_row(grid: SheetView, number: int, columns: Sequence[Column]) -> Row:
 def _find_label_columns(
     grid: SheetView, heads: TableHeader, body: TableBody, columns: Sequence[Column]
 ) -> tuple[list[int], int]:
-    """Return the leading columns that name the rows of a count table, and the column of units."""
+    """Return the leading columns that label the rows of a statistics table, and the units-of-measure column."""
     labels: list[int] = []
     unit = 0
     by_number = {column.number: column for column in columns}
@@ -122,7 +122,7 @@ def _find_label_columns(
 def _label_count_rows(
     grid: SheetView, body: TableBody, rows: Sequence[Row], labels: Sequence[int], unit: int
 ) -> list[Row]:
-    """Label each row of a count table; a row that is indented or says 其中 (of which) nests under the one above."""
+    """Label a statistics table's rows; one that is indented or says 其中 (of which) nests under the one above."""
     named: list[Row] = []
     above: list[tuple[int, tuple[str, ...]]] = []  # the rows that a further one may stand under, with their depth
     for row in rows:
@@ -154,7 +154,7 @@ def _label_count_rows(
 
 
 def _treat_zeros_as_empty(grid: SheetView, rows: list[Row], edge: int) -> list[Row]:
-    """Treat a count table's figures as empty cells if all of them are 0."""
+    """Treat a statistics table's figures as empty cells if all of them are 0."""
     figures = [{c: one for c, one in row.values.items() if c > edge and not isinstance(one, str)} for row in rows]
     if any(one != 0 for found in figures for one in found.values()):
         return rows
@@ -171,7 +171,7 @@ def _treat_zeros_as_empty(grid: SheetView, rows: list[Row], edge: int) -> list[R
 def _read_count_table(
     grid: SheetView, body: TableBody, columns: Sequence[Column], labels: Sequence[int], unit: int
 ) -> tuple[list[Row], list[Row], list[Column]]:
-    """Return a count table's labelled rows, totals and columns; side-by-side halves get separate rows."""
+    """Return a statistics table's labelled rows, totals and columns; side-by-side halves get separate rows."""
     edge = max([*labels, unit])
     halves = parts.find_count_table_offsets(grid, body, columns, labels, edge)
     ends = [*(columns[0].number + half for half in halves[1:]), columns[-1].number + 1]

@@ -36,7 +36,7 @@ _PARTS_WITH_DATA_COPIES = (
 
 
 class _TableWriter(FormWriter):
-    """The writer of one output file of a table form."""
+    """The writer that fills in one output file of a spreadsheet form that has a table."""
 
     def __init__(self, data: bytes, layout: Layout) -> None:
         super().__init__(data, layout.sheet)
@@ -47,7 +47,7 @@ class _TableWriter(FormWriter):
         self.renumbered = False
 
     def clear_existing_rows(self, *, forced: bool = False) -> None:
-        """Clear the rows that the form came with; in a count table, clear only the figures."""
+        """Clear the rows that the form came with; in a statistics table, clear only the figures."""
         counts, edge = self.layout.kind == "counts", max(self.layout.label_columns, default=0)
         codes = {one.number for one in self.layout.columns if one.serial or one.heading.endswith(("代码", "编码"))}
         for row in (*self.layout.rows, *self.layout.total_rows):
@@ -67,18 +67,19 @@ class _TableWriter(FormWriter):
             self.renumbered = True
 
     def clear_placeholder_zeros(self) -> None:
-        """Clear the count table's cells whose 0 is only a placeholder, since unknown is not 0."""
+        """Clear a statistics table's cells whose 0 is only a placeholder, since unknown is not 0."""
         for row in self.layout.rows if self.layout.kind == "counts" else ():
             for column in row.open:
                 if self.shown[row.number].get(column) == 0:
                     self.clear(row.number, column)
 
     def is_vacant(self, row: int, column: int) -> bool:
+        """Return whether a table cell is empty or holds only a placeholder."""
         value = self.shown.get(row, {}).get(column)
         return value is None or is_placeholder_value(value)
 
     def remove_examples(self) -> None:
-        """Turn example rows into free rows, or clear and hide them where the numbering forbids that."""
+        """Make a form's example rows available for data, or clear and hide them if the row numbering forbids it."""
         layout, sheet = self.layout, self.sheet
         fixed = any(column.serial and not column.writable for column in layout.columns)
         model = layout.free_rows[0] if layout.free_rows else self.grid.last + 1 if layout.open_ended else 0
@@ -302,7 +303,7 @@ def empty_form(data: bytes, layout: Layout) -> bytes | None:
 
 
 def _has_other_filled_tables(book: Workbook, layout: Layout) -> bool:
-    """Return whether a second table or another sheet, even a hidden one, may name people."""
+    """Return whether a second table or another worksheet, even a hidden one, may hold people's names."""
     for sheet in book.sheets:
         try:
             other = None if sheet.name == layout.sheet else detect_sheet_layout(book, sheet.name)

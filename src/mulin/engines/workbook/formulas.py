@@ -67,9 +67,11 @@ class _FormulaParser:
         self.tokens = [*_TOKEN.finditer(formula)][::-1]
 
     def peek(self) -> str:
+        """Return the formula's next operator or punctuation token without consuming it, or "" if there is none."""
         return (self.tokens[-1]["sign"] or "") if self.tokens else ""
 
     def expect(self, sign: str) -> None:
+        """Consume the given operator or punctuation token, or raise `NoResultError` if it is not next."""
         if self.peek() != sign:
             raise NoResultError
         self.tokens.pop()

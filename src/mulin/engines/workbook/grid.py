@@ -26,7 +26,7 @@ class SheetView:
         self._values: dict[int, dict[int, Value]] = {}
 
     def read_row(self, row: int) -> dict[int, Value]:
-        """Return the typed values that begin in a row, by column, with whole numbers as int."""
+        """Return a worksheet row's entered values by column, with whole numbers as int and merges only once."""
         if row not in self._values:
             values = self._values[row] = {}
             for column, element in self.sheet.cells.get(row, {}).items():

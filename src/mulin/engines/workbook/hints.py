@@ -90,7 +90,7 @@ def parse_code_list(text: str) -> list[tuple[str, str, str]]:
 
 
 def parse_hint_choices(hint: str) -> tuple[tuple[str, ...], dict[str, str]]:
-    """Return the choices that a hint lists, and the code to write for each if the hint asks for codes.
+    """Return the choices that a column's filling hint lists, and each one's code if the hint asks for codes.
 
     Examples
     --------

@@ -39,7 +39,7 @@ class FormCell(NamedTuple):
 
 
 class BlankLocation(NamedTuple):
-    """The location of a blank: a slot in one cell's text, or one character in each of several cells."""
+    """The location of a field to fill in: a span of one cell's text, or one character in each of several cells."""
 
     blank: Blank
     fields: tuple[FormCell, ...]
@@ -124,7 +124,7 @@ class _BlankFinder:
                 yield from self.find_blanks_in_cell(fields, position)
 
     def find_blanks_in_subtable_row(self, row: int, own: list[FormCell]) -> Iterator[BlankLocation]:
-        """Yield the blanks in a small table's row; several such rows are about other people, whatever the header."""
+        """Yield the fields to fill in a nested table's row; several such rows are taken to describe other people."""
         self.line += 1
         first = self.rows[row][0]
         group = first.text if first.area.top < row else self.section
@@ -169,7 +169,7 @@ class _BlankFinder:
 
 
 def find_form_blanks(fields: Sequence[FormCell]) -> list[BlankLocation]:
-    """Return the blanks of a form, in reading order."""
+    """Return the fields to be filled in (blanks) of a form, in reading order."""
     reader = _BlankFinder(fields)
     return [place for row in sorted(reader.rows) for place in reader.find_blanks_in_row(row)]
 

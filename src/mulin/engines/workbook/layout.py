@@ -50,7 +50,7 @@ class Column:
 
     @property
     def heading(self) -> str:
-        """Return the column's lowest heading."""
+        """Return the column's heading from the lowest row of the table's header."""
         return self.heads[-1] if self.heads else ""
 
     @property
@@ -61,7 +61,7 @@ class Column:
 
 @dataclass(frozen=True)
 class Row:
-    """A table row that already had content; in a count table `heads` labels it: ("实有人口", "流动人口")."""
+    """A table row that already had content; in a statistics table `heads` holds its labels, outermost first."""
 
     number: int
     values: Mapping[int, Value]  # by column; a merged cell counts in each of its rows; no formulas
@@ -96,7 +96,7 @@ class Blank:
 
     @property
     def heading(self) -> str:
-        """Return the label nearest to the blank."""
+        """Return the label nearest to the field that is to be filled in."""
         return self.heads[-1]
 
 

@@ -70,7 +70,7 @@ class OfficePackage:
         return self._trees[name]
 
     def list_related(self, name: str, kind: str = "") -> dict[str, str]:
-        """Return the parts that a part points to, by relationship id; `kind` is the last word of their type."""
+        """Return the ZIP parts that a part links to, by relationship id; `kind` is the last word of their type."""
         folder = posixpath.dirname(name)
         if _get_relationships_path(name) not in self.parts:
             return {}
@@ -82,7 +82,7 @@ class OfficePackage:
         return {key: target for key, target in found.items() if target in self.parts}
 
     def remove_related(self, name: str, kind: str) -> None:
-        """Delete the parts of one kind that a part points to, with their relationships and content types."""
+        """Delete the ZIP parts of one kind that a part links to, with their relationships and content types."""
         for key, target in self.list_related(name, kind).items():
             del self.parts[target]
             for root, attribute, value in (

@@ -52,7 +52,7 @@ def find_table_sections(body: TableBody) -> tuple[Part, ...]:
 def find_count_table_offsets(
     grid: SheetView, body: TableBody, columns: Sequence[Column], labels: Sequence[int], edge: int
 ) -> list[int]:
-    """Return the column offsets at which a count table starts again with other labels: 项目 数量 项目 数量."""
+    """Return the column offsets at which a statistics table repeats sideways with other row labels."""
     figures = [column for column in columns if column.number > edge]
     distances = [one.number - figures[0].number for one in figures[1:] if one.heads == figures[0].heads]
 

@@ -364,7 +364,7 @@ def store_cell_value(cell: Element, value: str | Decimal | bool) -> None:  # noq
 
 
 def _insert_element_in_order(parent: Element, siblings: dict[int, Element], number: int) -> None:
-    """Insert `siblings[number]` after the nearest lower sibling, which is found at once when writing downwards."""
+    """Insert a numbered XML element after its nearest lower sibling, found at once when writing downwards."""
     before = next((siblings[lower] for lower in range(number - 1, 0, -1) if lower in siblings), None)
     if before is None:
         parent.insert(0, siblings[number])

@@ -118,7 +118,7 @@ def format_answer_text(value: Answer, pattern: str = "") -> str:
 
 
 def build_slot_edits(text: str, slot: TextSlot, value: Answer, pattern: str = "") -> list[TextEdit] | None:
-    """Return the edits that put a value into a slot, or None if the value names a tick box that is not there."""
+    """Return the text edits that fill a form field with a value, or None if it names a missing tick box."""
     if slot.kind == "boxes":
         several = isinstance(value, Sequence) and not isinstance(value, str)
         words, boxes = [*value] if several else [format_answer_text(value)], dict(slot.boxes)  # type: ignore[misc]

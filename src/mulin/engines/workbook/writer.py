@@ -63,7 +63,7 @@ class FormWriter:
         self._widths = {column: width or math.inf for column, width in self.grid.widths.items()}
 
     def shift_expected_rows(self, after: int, count: int) -> None:
-        """Shift the expected cell values to allow for inserted rows."""
+        """Shift the cell values expected when the saved file is read back, to allow for inserted rows."""
         self.shown = {row + count * (row > after): values for row, values in self.shown.items()}
 
     def clear(self, row: int, column: int) -> None:
@@ -149,7 +149,7 @@ class FormWriter:
             self.sheet.set_height(row, needed)
 
     def fill_blanks(self, places: Sequence[BlankLocation], values: Mapping[str, Answer]) -> None:
-        """Write into the lines and labelled cells of the sheet."""
+        """Write values into a spreadsheet form's fill-in lines and labelled cells."""
         edits, problems = plan_blank_edits(places, values)
         self.problems += problems
         for place in places:

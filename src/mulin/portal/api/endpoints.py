@@ -39,7 +39,7 @@ class BadQuestion(ValueError):  # noqa: N818 - named by what it is
 
 @dataclass(frozen=True)
 class Parameter:
-    """A parameter in the query or in the path, with its JSON schema: a function where the choices are data."""
+    """An API query or path parameter with its JSON schema, which is a function if the choices come from data."""
 
     name: str
     about: str

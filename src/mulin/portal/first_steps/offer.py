@@ -18,7 +18,7 @@ BY_PAGE = {page: step for step in (*public.STEPS, *staff.STEPS) for page in step
 
 @dataclass(frozen=True)
 class FirstStepHint:
-    """An empty page's first step; `others` says who takes it if the viewer may not."""
+    """The getting-started hint on an empty page; `others` says who can act on it if the viewer may not."""
 
     step: FirstStep
     others: str

@@ -47,19 +47,19 @@ COUNT_COLUMNS = (
 
 
 def get_grid_area(path: str, grid: Grid | None) -> Area:
-    """Return the key for a grid's counts, or for the part of a community that lies in no grid."""
+    """Return the key for counts of a grid (a worker's patch), or of the part of a community in no grid."""
     return get_community_path(path), str(grid.uuid) if grid else NO_GRID
 
 
 def build_area_selection(area: Area) -> Selection:
-    """Return the selection of a grid area's residents."""
+    """Return the query that selects the residents of a grid, or of the part of a community in no grid."""
     home, grid = area
     within = (Condition("community", (home,)),) if grid == NO_GRID else ()
     return Selection((*within, Condition("grid", (grid,))))
 
 
 class GridCounts:
-    """The counts of all grids at or below a path, with a fixed number of queries."""
+    """The counts for all grids (workers' patches) in or below a place, taken in a fixed number of queries."""
 
     def __init__(self, viewer: Viewer, now: datetime, among: QuerySet[Person]) -> None:
         self.viewer, self.now, self.among, self.map = viewer, now, among, GridMap()
@@ -67,7 +67,7 @@ class GridCounts:
 
     @property
     def questions(self) -> list[CountColumn]:
-        """List the count columns that the viewer may see."""
+        """List the table columns of resident counts that the viewer may see."""
         return [one for one in COUNT_COLUMNS if self.viewer.can_somewhere(one.verb)]
 
     def _get_area_of_path(self, path: str) -> Area:

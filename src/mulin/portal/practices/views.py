@@ -30,7 +30,7 @@ from mulin.core.workbench.action_pages import get_requested_action
 
 
 def _count_work_in_progress(practices: list[Practice], place: Place, by: Viewer, now: datetime) -> dict[str, Any]:
-    """Count the open tasks of anybody by type, the active pairs and the loans of the given features."""
+    """Count the given features' unfinished work: all open tasks by type, active care pairs and loans."""
     # A stand-in with every permission at the place sees everybody's tasks; only counts are shown.
     anybody = Viewer(ref=by.ref, grants=tuple(Grant(verb, place.path) for verb in PERMISSIONS))
     counts = Counter(task.kind.name for task in tasks.list_open_tasks(anybody, now=now))

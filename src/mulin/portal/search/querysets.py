@@ -145,7 +145,7 @@ def search_matters_by_unit(viewer: Viewer, words: str) -> QuerySet[Matter]:
 
 
 def list_other_public_threads() -> QuerySet[Thread]:
-    """Return the public threads of kinds that have no search source of their own.
+    """Return the public threads of the kinds that have no dedicated search of their own.
 
     They are few, and the subquery uses the index on kind; asked for the newest, SQLite would scan all threads.
     """

@@ -160,7 +160,7 @@ def _build_min_max_fallback(selectors: list[str], name: str, value: str, scope: 
 
 
 def _replace_gap_with_margins(selector: str, gap: list[str], scope: _Scope) -> str:
-    """Replace a flex gap by margins; an icon or input before bare text is a last child but needs one too."""
+    """Replace a CSS flex gap by margins, also on an icon or input that is followed only by bare text."""
     followed = [selector + child for child in (">:not(:last-child)", ">svg:first-child", ">input", "::before")]
     css = _format_css_rule([selector], [("gap", "0")], scope) + _format_css_rule(
         followed, [("margin-right", gap[-1])], scope

@@ -85,7 +85,7 @@ def capture(content: SafeString) -> SafeString:
 
 @register.simple_tag
 def mark(sign: str) -> str:
-    """Return a punctuation mark: full-width in Chinese, its equivalent in English."""
+    """Return a punctuation character in the active language: full-width in Chinese, its equivalent in English."""
     return IN_ENGLISH[sign] if is_english_active() else sign
 
 
@@ -103,7 +103,7 @@ def whole(text: str) -> SafeString:
 
 @register.filter
 def to_call(phone: str) -> SafeString:
-    """Render a telephone number for a sentence; the public hotline is labelled, lest it seem a local one."""
+    """Render a telephone number within a sentence, labelling the public hotline so that it does not seem local."""
     return format_html("{} {}", _("政务服务热线"), whole(phone)) if phone == HOTLINE else whole(phone)
 
 
@@ -210,7 +210,7 @@ def minutes(value: int | None) -> str:
 
 @register.filter
 def of_unit(name: str) -> str:
-    """Translate a unit's stored name into the visitor's language."""
+    """Translate the stored name of a responsible organisation (unit) into the visitor's language."""
     return NAMES.translate_name(name)
 
 

@@ -23,7 +23,7 @@ from mulin.portal.todo.rows import TaskItem, filter_tasks_by_view
 
 
 class DashboardFigure(NamedTuple):
-    """A figure on the to-do page with its link; `warm` marks one that is a warning when above zero."""
+    """A number on the to-do page with its link; `warm` means that any value above zero is a warning."""
 
     label: str
     number: int

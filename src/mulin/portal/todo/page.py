@@ -40,7 +40,7 @@ def _format_greeting(viewer: Viewer, now: datetime) -> str:
 
 
 def _get_task_row_url(row: TaskRow, view: str) -> str:
-    """Return a to-do row's URL: the task's own, or for a group its app's list or a filtered task list."""
+    """Return a to-do row's URL: the task's own or, for several tasks, their app's list or a filtered list."""
     if not row.is_pile:
         return row.first.task.url
     if not view and row.kind.pile_url:

@@ -70,12 +70,12 @@ class TaskItem:
 
     @property
     def text(self) -> str:
-        """Return the task's subject, shortened and in the reader's language."""
+        """Return the task's description, shortened and in the reader's language."""
         return truncatechars(of_place(retold(self.task.text)), LONGEST_TEXT) if self.task.text else ""
 
     @property
     def label(self) -> str:
-        """Return the task type's title followed by the task's subject."""
+        """Return the task type's title followed by the task's description."""
         title = str(self.task.kind.title)
         return _("%(act)s：%(subject)s") % {"act": title, "subject": self.text} if self.task.text else title
 
@@ -126,7 +126,7 @@ TASK_VIEW_FILTERS: dict[str, Callable[[TaskItem], bool]] = {
 
 
 def filter_tasks_by_view(items: Sequence[TaskItem], view: str) -> list[TaskItem]:
-    """Return the tasks that match a named view, or all of them for an unknown name."""
+    """Return the tasks that match a named preset filter, or all of them for an unknown name."""
     return list(filter(TASK_VIEW_FILTERS[view], items)) if view in TASK_VIEW_FILTERS else list(items)
 
 
@@ -196,7 +196,7 @@ class TaskRow:
 
     @property
     def whom(self) -> str:
-        """Return the first party that the row's tasks concern, with the number of parties if several."""
+        """Return the first person or other party that the row's tasks concern, with their number if several."""
         return _format_first_of_several(
             self.first.whom, len({item.task.whom for item in self.items}), _("%(first)s等 %(n)s 方")
         )
@@ -248,7 +248,7 @@ class TaskRow:
 
 
 def group_tasks_into_rows(items: Sequence[TaskItem]) -> list[TaskRow]:
-    """Group tasks into one row per type, in order; urgent tasks and today's appointments keep their own."""
+    """Group tasks into one row per type, in order; urgent tasks and today's appointments get a row each."""
     rows: list[TaskRow] = []
     piles: dict[str, TaskRow] = {}
     for item in items:

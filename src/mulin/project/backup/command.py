@@ -119,7 +119,7 @@ def run_backup_command(args: argparse.Namespace) -> int:
 
 
 def _has_installation(home: Path) -> bool:
-    """Return whether a home holds an installation; a table-less database left by `mulin check` is deleted."""
+    """Return whether a data folder holds an installation; an empty database left by `mulin check` is deleted."""
     database = home / "mulin.sqlite3"
     if database.exists():
         try:

@@ -48,7 +48,7 @@ def copy_backup_to_mirrors(made: BackupResult, plan: BackupSettings, *, now: dat
 
 
 def copy_keys_to_mirror(keys: Path, plan: BackupSettings, *, now: datetime) -> None:
-    """Copy a keys file written without a set to its secondary location, and prune both such locations."""
+    """Copy a keys file made without a backup set to its secondary location, and prune both secondary locations."""
     if plan.keys_copy and BackupFolder(plan.keys_copy).keys.is_dir():
         shelf = BackupFolder(plan.keys_copy)
         with shelf.lock_folder():

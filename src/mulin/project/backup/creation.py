@@ -49,7 +49,7 @@ def read_chain_heads(snapshot: Snapshot) -> dict[str, list[object]]:
 
 
 def count_table_rows(snapshot: Snapshot, tables: Sequence[str]) -> dict[str, int]:
-    """Count the rows of every table except seal keys and sessions, which are not restored from the set."""
+    """Count the rows of each table except encryption keys and sessions, which a backup set does not restore."""
     return {
         table: int(next(iter(snapshot.rows(f'SELECT COUNT(*) FROM "{table}"')))[0])  # noqa: S608 - names from the database
         for table in sorted(tables)

@@ -34,13 +34,13 @@ def _build_cipher(key: bytes, salt: bytes, name: UUID) -> ChaCha20Poly1305:
 
 
 def encrypt_sealed_text(text: bytes, *, key: bytes, salt: bytes, name: UUID) -> bytes:
-    """Encrypt one sealed text with its own key and the backup set's salt."""
+    """Encrypt one erasable personal text (sealed text) with its own key and the backup set's salt."""
     nonce = secrets.token_bytes(NONCE_BYTES)
     return nonce + _build_cipher(key, salt, name).encrypt(nonce, text, None)
 
 
 def decrypt_sealed_text(data: bytes, *, key: bytes, salt: bytes, name: UUID) -> bytes:
-    """Decrypt one sealed text of a backup set.
+    """Decrypt one erasable personal text (sealed text) from a backup set.
 
     Raises
     ------
@@ -69,7 +69,7 @@ def _to_json_value(value: Any) -> Any:
 def export_sealed_rows(
     snapshot: Snapshot, columns: Sequence[str], keys: dict[UUID, bytes], nonce: bytes
 ) -> Iterator[bytes]:
-    """Yield each sealed row as a JSON line with its text encrypted; a text without a key is left empty."""
+    """Yield each erasable personal text's row as an encrypted JSON line; a text without a key is left empty."""
     yield json.dumps(list(columns)).encode() + b"\n"
     at, text_at = columns.index("uuid"), columns.index("text")
     for row in snapshot.rows(f"SELECT {', '.join(columns)} FROM {SEALED} ORDER BY id"):  # noqa: S608 - own names
@@ -83,7 +83,7 @@ def export_sealed_rows(
 def decrypt_sealed_rows(
     rows: Iterable[bytes], keys: dict[UUID, bytes], manifest: Manifest
 ) -> Iterator[tuple[list[str], UUID, bytes | None, list[Any]]]:
-    """Yield (columns, uuid, key, values) for each backed-up sealed row; without a key the text is empty."""
+    """Yield (columns, uuid, key, values) per backed-up personal text; without a key the text is empty."""
     lines, salt = iter(rows), bytes.fromhex(manifest.nonce)
     decrypt = _decrypt_format_1 if manifest.format == 1 else decrypt_sealed_text
     columns: list[str] = json.loads(next(lines))

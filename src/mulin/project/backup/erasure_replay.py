@@ -29,7 +29,7 @@ BATCH = 500
 
 
 def replay_erasures(keys: KeysFile, *, now: datetime, wrong: list[str]) -> int:
-    """Erase from the restored database everything erased as of the keys file; return the number of items.
+    """Repeat in a restored database all erasures made up to the keys file's date; return the number of items.
 
     The register records the erasure of these texts and files, as it did the first time.
     """
@@ -79,7 +79,7 @@ def _erase_attachments(keys: KeysFile, now: datetime) -> int:
 
 
 def _erase_sealed_texts(keys: KeysFile, now: datetime) -> int:
-    """Repeat withdrawals of reports, and shred sealed texts that have no key but are not yet marked erased."""
+    """Repeat withdrawals of reports, and erase personal texts whose key is gone but that are not marked erased."""
     known = set(SealKey.objects.values_list("sealed__uuid", flat=True))
     gone = set(Sealed.objects.filter(shredded_at=None).values_list("uuid", flat=True)) - known
     there = Voice.objects.exclude(state=Voice.State.WITHDRAWN)
@@ -97,7 +97,7 @@ def _erase_sealed_texts(keys: KeysFile, now: datetime) -> int:
 
 
 def _group_sealed_by_thread(names: set[UUID]) -> dict[Thread, set[UUID]]:
-    """Group sealed texts' uuids by the threads whose register entries refer to them."""
+    """Group the uuids of erasable personal texts by the threads whose register entries refer to them."""
     found: dict[Thread, set[UUID]] = {}
     if not names:
         return found

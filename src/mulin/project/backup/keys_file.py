@@ -66,7 +66,7 @@ def rolled() -> list[type[Model]]:
 
 
 def read_seal_keys(snapshot: Snapshot) -> dict[UUID, bytes]:
-    """Read each sealed text's key from a database snapshot."""
+    """Read the encryption key of each erasable personal text from a database snapshot."""
     query = f"SELECT s.uuid, k.secret FROM {KEYS} k JOIN {SEALED} s ON s.id = k.sealed_id"  # noqa: S608 - own names
     return {UUID(str(name)): bytes(secret) for name, secret in snapshot.rows(query)}
 

@@ -30,7 +30,7 @@ def _open_object_store(entry: dict[str, Any]) -> storage.Backend:
 
 
 def require_empty_store(entry: dict[str, Any] | None) -> None:
-    """Require an unused object store prefix: newer files would have no row, so no erasure would find them.
+    """Require an empty object store prefix, since files unknown to the restored database could never be erased.
 
     Raises
     ------

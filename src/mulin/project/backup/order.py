@@ -33,12 +33,12 @@ def get_backup_sequence(header: Mapping[str, Any]) -> int:
 
 
 def compute_backup_rank(heads: Mapping[str, list[Any]], sequence: int) -> BackupRank:
-    """Compute a backup's sort key from its chain heads and its sequence number."""
+    """Compute a backup's sort key from the heads of its hash chains and its sequence number."""
     return BackupRank(int(heads.get("register", [0])[0]), sum(int(head[0]) for head in heads.values()), sequence)
 
 
 def read_manifest_rank(manifest: Path) -> tuple[str, BackupRank]:
-    """Read the installation and rank from a manifest without verifying it; an unreadable one ranks lowest."""
+    """Read the installation id and sort key from an unverified backup manifest; an unreadable one sorts first."""
     try:
         header = json.loads(manifest.read_bytes())
         return str(header["first"]), compute_backup_rank(header["heads"], get_backup_sequence(header))

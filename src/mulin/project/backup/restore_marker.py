@@ -30,7 +30,7 @@ def _get_target_schema() -> str:
 
 
 def has_unfinished_restore(home: Path) -> bool:
-    """Return whether a restore into this home, or into its database, began and did not end."""
+    """Return whether a restore into this data folder, or into its database, began and did not end."""
     if (home / WORK_FOLDER).exists():
         return True
     if connection.vendor != "postgresql":
@@ -76,7 +76,7 @@ def drop_restore_marker() -> None:
 
 
 def move_restore_into_place(work: Path, home: Path) -> None:
-    """Move the verified files, and lastly the database, into the home; an interrupted move can be resumed."""
+    """Move the verified files, then the database, into the data folder; an interrupted move can be resumed."""
     (work / SETTLING).touch()
     shutil.rmtree(work / "tmp", ignore_errors=True)
     for name in ("files", "mulin.sqlite3"):

@@ -216,7 +216,7 @@ def _restore_sqlite(found: OpenedBackup, keys: KeysFile) -> None:
 
 
 def _restore_postgres(found: OpenedBackup, keys: KeysFile) -> None:
-    """Run pg_restore in three sections, because the sealed rows must be inserted before the constraints."""
+    """Run pg_restore in three sections, because personal texts must be inserted before the constraints."""
     entry, source = connection.settings_dict, schemas.validate_schema_name(found.manifest.schema)
     target = schemas.get_configured_schema(entry)
     with connection.cursor() as cursor:
@@ -258,7 +258,7 @@ def _restore_postgres(found: OpenedBackup, keys: KeysFile) -> None:
 
 
 def _compare_with_manifest(found: OpenedBackup) -> Iterator[str]:
-    """Yield each row count or chain head that differs from the manifest, then delete all sessions."""
+    """Yield each row count or hash chain head that differs from the backup manifest, then delete all sessions."""
     with connection.cursor() as cursor:
         there = set(connection.introspection.table_names(cursor))
         for table, wanted in found.manifest.counts.items():

@@ -23,7 +23,7 @@ ASSETS, LEASES = 40, 30  # of the village whose board is measured
 
 
 def run(options: Options) -> Iterator[Figure]:
-    """Measure apportionment, spreadsheet import and the public board in a temporary database."""
+    """Measure dividing money, spreadsheet import and a village's public finances page in a temporary database."""
     yield from bench_apportionment(20 if options.quick else SUMS)
     with ExitStack() as stack:
         url = stack.enter_context(provide_database_url(options))
@@ -39,7 +39,7 @@ def run(options: Options) -> Iterator[Figure]:
 
 
 def bench_apportionment(sums: int) -> Iterator[Figure]:
-    """Time apportioning a sum among 5,000 random stakes, and check that no fen is lost for random sums."""
+    """Time dividing a sum among 5,000 random stakes, and check on random sums that no cent (fen) is lost."""
     chance = random.Random(0)  # noqa: S311
     stakes = [chance.randint(1, 3000) for _ in range(MEMBERS)]
     took = time_interleaved(9, ours=lambda: apportion_by_stakes(123_456_789_01, stakes))["ours"]
@@ -89,7 +89,7 @@ def _build_spreadsheets(assets: int, leases: int, year: int) -> list[tuple[str, 
 
 
 def bench_import_and_board(rows: int) -> Iterator[Figure]:
-    """Time a large spreadsheet import, and the public board of a village with three years of rent."""
+    """Time a large spreadsheet import, and a village's public finances page with three years of rent."""
     from django.test import Client  # noqa: PLC0415
     from django.urls import reverse  # noqa: PLC0415
     from django.utils import timezone  # noqa: PLC0415

@@ -297,7 +297,7 @@ def _build_sql_function_poster(url: str) -> Any:
 
 
 def _build_poster(mode: str, where: str) -> Any:
-    """Return the function with which a writer process posts one key in the given mode."""
+    """Return the function with which a writer process posts ledger transfers in the given benchmark mode."""
     if mode in {"orm", "hot_orm"}:
         return _build_orm_poster(where, hot=mode == "hot_orm")
     if mode == "function":

@@ -161,7 +161,7 @@ def generate_articles(count: int, seed: int = 1) -> list[Story]:
 
 
 def _render_mark_html(mark: PageElement, pitch: float) -> str:
-    """Render one layout mark as HTML, at the same position and with the same line breaks."""
+    """Render one newspaper page element as HTML, at the same position and with the same line breaks."""
     place = f"left:{mark['x']}pt;top:{mark['y']}pt;width:{mark['w']}pt;"
     if mark["kind"] in {"rule", "panel"}:
         pale = ";opacity:.08" if mark["kind"] == "panel" else ""

@@ -93,7 +93,7 @@ def _place_random_facilities(net: reach.Network, total: int) -> dict[str, reach.
 
 
 def _list_facility_junctions(cost: reach.Costs, shops: dict[str, reach.Snap]) -> list[Ints]:
-    """Return the junction of every facility, grouped by need."""
+    """Return the street junction of every facility, grouped by type of facility."""
     net = cost.net
     point_to_node = {int(point): node for node, point in enumerate(net.node_point)}
     found = []

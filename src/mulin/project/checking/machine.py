@@ -25,7 +25,7 @@ OLD_BACKUP, OLD_DRILL = timedelta(days=2), timedelta(days=8)
 
 
 def check_machine(now: datetime) -> Iterator[Finding]:
-    """Yield the findings of all checks of the machine."""
+    """Yield findings about the server: folder permissions, capacity, storage, backups, tools and fonts."""
     yield from check_home_permissions(Path(settings.HOME))
     yield from check_disk_space(shutil.disk_usage(settings.HOME).free)
     yield from capacity.check_machine_capacity()

@@ -20,7 +20,7 @@ from mulin.core.workbench.action_pages import render_action
 
 
 class PreviewedForm(forms.Form):
-    """A form whose result is previewed before saving; `shown` is the digest of the preview displayed."""
+    """A form whose result is previewed before saving; a hidden field holds the hash of the preview shown."""
 
     shown = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
 
@@ -41,7 +41,7 @@ class PreviewTable:
 
 
 def build_checklist_subject(facts: str = "", **context: object) -> ActionSubject:
-    """Return the checklist as the subject of an action page."""
+    """Return the setup checklist's title, link and template context, for a form page that belongs to it."""
     return ActionSubject(title=_("开通清单"), url=reverse("checklist:steps"), facts=facts, context=lambda: context)
 
 

@@ -28,7 +28,10 @@ Routes = dict[tuple[Place, str], Group]  # by place and category; an empty categ
 
 
 class RoutingTable:
-    """Today's places, units and routes; a handler is FIRM, COMMITTEE or a sub-district unit's uuid."""
+    """Today's rules for which organisation handles each category of residents' reports in each place.
+
+    A handler is FIRM, COMMITTEE or a sub-district unit's uuid.
+    """
 
     def __init__(self, today: date) -> None:
         self.homes = list(list_communities())
@@ -59,7 +62,7 @@ class RoutingTable:
         return [one for one in self._units if one.kind == GroupKind.PROPERTY and place.path.startswith(one.place_path)]
 
     def find_firm(self, place: Place) -> Group | None:
-        """Return a place's property firm by the routes or, before the first save, its only registered firm."""
+        """Return a place's property firm by the routing rules or, before the first save, its only firm."""
         firms, routes = self.list_firms(place), [*self._usual.values(), *self.own]
         chosen = (choose_route(routes, place.path, category) for category in {row.category for row in routes})
         named = [row for row in chosen if row and row.unit in firms]
@@ -72,7 +75,7 @@ class RoutingTable:
         return here[0] if len(here) == 1 and not self._usual else None
 
     def find_handler(self, category: str) -> str:
-        """Return a category's handler according to the routes, or the default handler if no route names one."""
+        """Return who handles a category of reports by the routing rules, or the default if no rule says."""
         routes = [row for row in (*self._usual.values(), *self.own) if row.category == category]
         routes = [row for row in routes if row.source == SOURCE or row.place_path.count("/") == 1]
         if named := [row.unit for row in routes if str(row.unit.uuid) in self.street_units]:
@@ -87,7 +90,7 @@ class RoutingTable:
         return COMMITTEE if names_firms else usual
 
     def plan_routes(self, firms: Mapping[Place, Group | None], handlers: Mapping[str, str]) -> Routes:
-        """Return the fewest routes that express the chosen firms and handlers, leaving custom routes alone."""
+        """Return the fewest routing rules that express the chosen firms and handlers, leaving custom rules alone."""
         planned: Routes = {}
         for home in self.homes:
             committee = self._committees[home.path]
@@ -103,7 +106,7 @@ class RoutingTable:
         return {key: unit for key, unit in planned.items() if key not in own and (key[0], "") not in own}
 
     def save_routes(self, planned: Routes, *, by: Viewer, now: datetime) -> None:
-        """End the default routes that differ from the plan and add the new ones, effective today."""
+        """End the default report-routing rules that differ from the plan and add the new ones, from today."""
         kept = {key for key, row in self._usual.items() if planned.get(key) == row.unit}
         with transaction.atomic():
             for key, row in self._usual.items():

@@ -80,7 +80,7 @@ def _format_place_label(place: Place, home: Place, table: RoutingTable) -> str:
 
 @declare_page_access(verb=SETUP_PERMISSION, post=True)
 def edit_default_routes(request: Request) -> HttpResponse:
-    """Propose the default routing table, preview its effect on each place, and save it."""
+    """Propose which organisation handles each report category, preview the effect per place, and save."""
     by, now = request.viewer, timezone.now()
     street, table = get_managed_street_or_404(by), RoutingTable(to_local_date(now))
     if not table.homes:

@@ -70,7 +70,7 @@ def _describe_incomplete_places(sentence: str, places: Iterable[Place]) -> str:
 
 
 def _build_link_via_office_role(label: str, name: str, verb: str, viewer: Viewer) -> Link:
-    """Link to a page, by way of the offer of the office role if the administrator lacks the permission."""
+    """Link to a page, or first to one offering the office role if the administrator lacks the permission."""
     if viewer.can_somewhere(verb):
         return Link(label, reverse(name))
     return Link(label, reverse("checklist:office", query={"then": name}))

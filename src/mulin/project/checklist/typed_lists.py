@@ -43,7 +43,7 @@ MAX_LINES = 300
 
 @dataclass(frozen=True)
 class TypedListPage:
-    """The definition of one typed-list page: its import type, its line parser and its texts."""
+    """A setup page on which a list is typed line by line: its import type, line parser and texts."""
 
     kind: ImportType
     title: str

@@ -63,14 +63,14 @@ class ActivitySeeder:
         return start_of_day(get_demo_date(self.stage.today, day)) + timedelta(hours=hour)
 
     def build_action_kwargs(self, row: Activity, now: datetime) -> dict[str, Any]:
-        """Return the keyword arguments common to all activity actions, and count one more action."""
+        """Return the keyword arguments common to all activity actions, and add one to the demo's action count."""
         self.stage.done += 1
         return {"number": row.number, "by": self.worker, "now": now}
 
     def build_session(
         self, day: int, starts: float, ends: float, room: str, helpers: int = 0, *, spot: str = ""
     ) -> OccasionPlan:
-        """Build a session in a facility on the map, or at a named spot if the map has no such facility."""
+        """Build an activity's session in a facility on the map, or at a named spot if there is no such facility."""
         found = self.rooms.get(room)
         return OccasionPlan(
             self.get_demo_datetime(day, starts),

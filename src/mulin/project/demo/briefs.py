@@ -36,7 +36,7 @@ def _get_demo_datetime(stage: DemoContext, day: int, minutes: int) -> datetime:
 
 
 def _publish_brief(stage: DemoContext, asking: BriefText, by: Viewer, now: datetime) -> str:
-    """Publish a brief citing a category's most reported matters; return its number, or "" if none exist."""
+    """Publish a briefing on a category's most reported matters; return its number, or "" if there are none."""
     chosen = Matter.objects.filter(category=ABOUT[asking]).order_by("-voice_count", "thread__number")
     matters = list(chosen.values_list("thread__number", flat=True)[:MAX_MATTERS])
     if not matters:
@@ -49,7 +49,7 @@ def _publish_brief(stage: DemoContext, asking: BriefText, by: Viewer, now: datet
 
 
 def seed_briefs(stage: DemoContext) -> Iterator[datetime]:
-    """Seed the deputy's brief, its answer four weeks later, and the office's recent brief."""
+    """Seed a deputy's briefing on residents' matters, its answer four weeks later, and a recent office one."""
     deputy = stage.cast.viewers[DEPUTY]
     now = _get_demo_datetime(stage, 290, 600)
     yield now

@@ -106,14 +106,14 @@ def _ignore_progress(_what: str, _hundredths: int) -> None:
 
 
 def list_selected_stories(options: DemoOptions) -> list[stories.Story]:
-    """Return the stories to seed, limited to the communities chosen in the options."""
+    """Return the demo's scripted cases (stories) to seed, limited to the communities chosen in the options."""
     both = (*stories.load_stories(), *year.load_running_stories(), *routine_repairs.load_routine_stories())
     chosen = options.communities
     return [story for story in both if chosen is None or story.first.community in chosen]
 
 
 def list_needed_photos(options: DemoOptions) -> Iterator[tuple[str, str]]:
-    """Yield the caption and salt of every photo that the demo's stories and articles need."""
+    """Yield the caption and random seed (salt) of every photo that the demo's stories and articles need."""
     for story in list_selected_stories(options):
         yield from ((step.text("photo"), story.key) for step in story.steps if step.text("photo"))
     for raw in articles.load_articles():

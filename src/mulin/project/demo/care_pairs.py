@@ -85,7 +85,7 @@ def compute_helper_leaving_day(today: date) -> int:
 
 
 def accept_proposed_pairs(desk: VisitScheduler, pairs: Sequence[Pair], now: datetime) -> None:
-    """Record both sides' agreement to proposed pairs, and that each was told who the other is."""
+    """Record that helper and recipient agree to each proposed care pair, and were told who the other is."""
     willing = {str(pair.uuid): [pairing.HELPER, pairing.HOME] for pair in pairs}
     pairing.record_pair_agreements(willing=willing, by=desk.worker, now=now)
     private_notices.mark_told_by_worker(
@@ -95,7 +95,7 @@ def accept_proposed_pairs(desk: VisitScheduler, pairs: Sequence[Pair], now: date
 
 
 def seed_office_care_tasks(stage: DemoContext) -> Iterator[datetime]:
-    """Return the office's timeline: arranging party members' visits and entering the last agreements."""
+    """Return the office's demo care work: arranging party members' visits, recording pairs' last agreements."""
     office = VisitScheduler(stage, stage.ground.street.path, stage.cast.get_office_member(0))
     for day in range(FIRST_ROUND + ROUND_INTERVAL_DAYS, LAST_ROUND, ROUND_INTERVAL_DAYS):
         office.schedule_on_day(day, time(9), partial(office.arrange_visit_round, PARTY_PAIRS))
@@ -128,7 +128,7 @@ class PairingSeeder(VisitScheduler):
             self.schedule_on_day(compute_helper_leaving_day(stage.today), time(8), self._seed_helper_leaving)
 
     def _appoint_contacts(self, now: datetime) -> None:
-        """Name the community's worker and grid contacts; some grid workers get no photo."""
+        """Appoint the community worker and grid worker whom residents can contact; some of the latter get no photo."""
         place = self.stage.ground.communities[self.community]
         names = WORKERS[self.community]
         for role, name in ((Contact.Role.WORKER, names[0]), (Contact.Role.GRID, names[-1])):
@@ -252,11 +252,11 @@ class PairingSeeder(VisitScheduler):
         )
 
     def _schedule_run_review(self, run: Run, now: datetime) -> None:
-        """Schedule a colleague's review of a pairing run before anybody is asked."""
+        """Schedule a colleague's review of the proposed care pairs before any resident is asked to agree."""
         self.schedule_at(now + timedelta(minutes=20), partial(self._adopt_pairing_run, run))
 
     def _adopt_pairing_run(self, run: Run, now: datetime) -> None:
-        """Adopt a pairing run, and schedule the answers of all or the first batch of pairs three days later."""
+        """Adopt a run's proposed care pairs; schedule the answers of all, or a first batch, three days later."""
         made = pairing.adopt_pairing_run(run=run, by=self.colleague, now=now)
         self.stage.done += 2
         all_at_once = self.community == PILOT_COMMUNITIES[0] or to_local_date(now) < get_demo_date(

@@ -47,7 +47,7 @@ DUTY_TEXT, DAYS = "报齐服务中心的立项材料，批没批、缺什么，�
 
 
 def seed_community_centre(stage: DemoContext) -> Iterator[datetime]:
-    """Seed the talk, the council decision and the follow-up duty of the community centre story."""
+    """Seed the demo's community centre story: a discussion meeting, a council decision and a follow-up task."""
     yield from _seed_members_talk(stage)
     council = MeetingSeeder(stage, XZ, get_demo_evening(stage, COUNCIL_DAY))
     yield from _seed_council_decision(stage, council)

@@ -95,7 +95,7 @@ class FacilitySchedule:
         self.days.append((FIRST_WEEK, add_station_errands))
 
     def _seed_canteen_siting(self, now: datetime) -> None:
-        """Request, compute and publish a siting study for one more canteen for residents over sixty."""
+        """Request, compute and publish an analysis of where to put one more canteen for residents over sixty."""
         office, street = self.stage.cast.get_office_member(0), self.stage.ground.street
         number = siting.request_siting_study(
             asked=SitingQuestion("canteen", who="old"), place=street, by=office, now=now

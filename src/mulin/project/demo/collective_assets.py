@@ -75,7 +75,7 @@ def _get_datetime_days_ago(stage: DemoContext, ago: int, hour: int = 10) -> date
 
 
 def _build_secretary_kwargs(stage: DemoContext, code: str, now: datetime) -> dict[str, Any]:
-    """Return `by` and `now` for an action by the community's secretary, and count the action."""
+    """Return the actor and time arguments for a demo action by the community's secretary; count the action."""
     stage.done += 1
     return {"by": stage.cast.viewers[f"{code.lower()}-secretary"], "now": now}
 
@@ -170,7 +170,7 @@ def _collect_due_rent(stage: DemoContext, code: str, books: Books, now: datetime
 
 
 def seed_collective_books(stage: DemoContext, code: str) -> Timeline:
-    """Open a collective's books and post a statement for each quarter, the current one yesterday."""
+    """Open a village collective's ledger and post a statement for each quarter, the current one yesterday."""
     yield (now := _get_datetime_days_ago(stage, OPENED))
     with write_to_register(by=SYSTEM, now=now):
         books = _open_collective_books(stage, code, now)

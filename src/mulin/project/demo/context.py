@@ -27,12 +27,12 @@ class DemoContext:
     done: int = 0
 
     def get_speaker(self, said: StoryVoice) -> Person:
-        """Return the resident who speaks a story's voice."""
+        """Return the resident who makes a given report (voice) in a demo story."""
         return self.people[(f"{said.community} {said.door}", said.speaker)]
 
 
 def build_story_form_token(story: str, voice: int = 0) -> str:
-    """Return the form token of a story's voice, from which its number and receipt secret follow."""
+    """Return the form token of a demo story's report, which determines its number and receipt secret."""
     return f"{FORM_KEY_PREFIX}:{story}:{voice}"
 
 

@@ -35,7 +35,7 @@ def load_diary_entries(community: str) -> list[dict[str, Any]]:
 
 
 def list_visited_doors() -> dict[str, list[str]]:
-    """Return the doors that the diary writers visit, by community code."""
+    """Return the flats (doors) that workers visit in the demo's diaries, by community code."""
     return {community: [raw["door"] for raw in load_diary_entries(community) if "door" in raw] for community in WRITERS}
 
 
@@ -108,7 +108,7 @@ class DiarySeeder:
         diary.append_to_diary_entry(uuid=entry.uuid, text=text, by=self.worker, now=now)
 
     def _tag_oldest_resident(self, entry: DiaryEntry, now: datetime) -> Person | None:
-        """Tag the oldest resident of the entry's door and return that person, if any."""
+        """Tag in a diary entry the oldest resident of the flat visited, and return that person, if any."""
         people = list_residents_at_entry(entry, self.worker)[1][:1]
         if people:
             diary.tag_diary_entry(uuid=entry.uuid, people=[str(people[0].uuid)], household="", by=self.worker, now=now)
@@ -118,7 +118,7 @@ class DiarySeeder:
     def _create_voice_from_entry(
         self, raw: dict[str, Any], index: int, entry: DiaryEntry, person: Person | None, now: datetime
     ) -> None:
-        """Create a voice from a diary entry, and schedule its answer or its matter for the next day."""
+        """Create a resident's report (voice) from a diary entry; schedule its answer or matter for the next day."""
         slip = diary.create_voice_from_entry(
             uuid=entry.uuid,
             words=raw["voice"],

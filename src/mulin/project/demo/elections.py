@@ -197,7 +197,7 @@ def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
 
 
 def seed_election_today(stage: DemoContext, now: datetime) -> None:
-    """Seed an election by representatives at 8:00 today, so that a visitor can run it at any hour.
+    """Seed a demo election by residents' representatives at 8:00 today, so a visitor can run it at any hour.
 
     All notices were posted in time and all but three representatives have signed in. The ballots are still
     to be printed.

@@ -21,7 +21,7 @@ TOPICS = {"GH": "修改居民公约里养狗的规定", "HT": "荷塘的租金�
 
 
 def seed_self_government(stage: DemoContext, now: datetime) -> None:
-    """Create the governing bodies and a mandate, and leave a demand and a mediation for the visitor."""
+    """Seed residents' governing bodies and a mandate, with a demand and a mediation left for the demo's user."""
     since = stage.today - timedelta(days=300)
     for code, count in REPRESENTATIVES.items():
         place = stage.ground.communities[code]

@@ -42,7 +42,7 @@ def _build_grid_condition(grid: Grid) -> Condition:
 
 
 def add_grids_and_lists(stage: DemoContext, now: datetime) -> None:
-    """Divide every community into grids, and seed saved lists and a round of visits in the first."""
+    """Divide each community into management grids; seed saved lists and a round of visits in the first."""
     grids = {code: _create_grids(stage, code, now) for code in stage.ground.communities}[HOME]
     worker, yesterday = stage.cast.get_worker(HOME, 0), now - timedelta(days=1)
     lists = {

@@ -18,7 +18,7 @@ HOUR, DAY = timedelta(hours=1), timedelta(days=1)
 
 
 class TicketSpec(NamedTuple):
-    """A demo hotline ticket, received `ago` days before today with `days` to reply, and its outcome."""
+    """A demo hotline ticket: how many days ago it came, the days allowed for a reply, and its outcome."""
 
     ago: int
     days: int

@@ -217,7 +217,7 @@ def _jitter_grid_corner(column: int, row: int, chance: random.Random) -> Spot:
 
 
 def _offset_from_canal(spot: Spot, row: int, *, above: bool) -> Spot:
-    """Move a corner that lies on the canal back to the bank."""
+    """Move a corner of a demo town block that lies on the canal back to the bank."""
     if row != 1:
         return spot
     return spot[0], spot[1] + (CANAL_HALF if above else -CANAL_HALF)

@@ -49,7 +49,7 @@ def sample_adult_residents(stage: DemoContext, community: str, many: int, key: s
 
 @dataclass
 class MeetingSeeder:
-    """The seeder of one demo meeting; each step is recorded at `now` and happened then or at `at`."""
+    """The seeder of one demo meeting; a step is recorded at `now` and may have happened at another time, `at`."""
 
     stage: DemoContext
     community: str
@@ -80,7 +80,7 @@ class MeetingSeeder:
         self._count_actions()
 
     def add_agenda_items(self, numbers: Sequence[str], purpose: str, now: datetime) -> None:
-        """Add the threads with the given numbers to the agenda under their own titles."""
+        """Add the records (threads) with the given reference numbers to the agenda under their own titles."""
         titles = dict(Thread.objects.filter(number__in=numbers).values_list("number", "title"))
         for about in numbers:
             meetings.add_agenda_item(
@@ -124,7 +124,7 @@ class MeetingSeeder:
         self._count_actions(len(self.asked))
 
     def enter_sign_in_sheet(self, lines: Sequence[SignInLine], now: datetime) -> list[UUID]:
-        """Enter a sign-in sheet and return the seat UUID of each line."""
+        """Record a meeting's paper sign-in list, and return the attendance (seat) UUID of each line."""
         seats = []
         for found in meetings.record_sign_in_sheet(number=self.number, lines=lines, by=self.by, now=now):
             if not isinstance(found, Attendance):
@@ -175,7 +175,7 @@ class MeetingSeeder:
         self._count_actions()
 
     def post_drafted_minutes(self, now: datetime, signed: Sequence[UUID] = ()) -> None:
-        """Post minutes drafted from the meeting's record, and confirm them at once if `signed` has seats."""
+        """Post minutes drafted from the meeting's record, and confirm them at once if signatories are given."""
         with self.batch_writes(now) as held:
             text = minutes.draft_minutes(load_meeting_record(held.meeting, held.lines), now=now)
             meetings.post_minutes(number=self.number, text=text, by=self.by, now=now)

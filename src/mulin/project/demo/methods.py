@@ -18,7 +18,7 @@ AT = timedelta(minutes=640)
 
 
 def seed_working_methods(stage: DemoContext) -> Iterator[datetime]:
-    """Write or adapt and then publish each working method on its day, as the community's secretary."""
+    """Write or adapt, then publish, each demo guide to a way of working on its day, as the secretary."""
     numbers: dict[str, str] = {}
     for said in sorted(tomllib.loads(FILE.read_text("utf-8"))["method"], key=lambda said: said["day"]):
         code, card, now = (

@@ -267,7 +267,7 @@ def _seed_motion_debate(
 
 
 def _expect_quorum_refusal(council: MeetingSeeder, motion: UUID, now: datetime) -> None:
-    """Try to count the vote without a quorum, and fail the build unless the refusal names 19:42."""
+    """Try to count a vote without a quorum; fail the demo build unless the refusal says it was lost at 19:42."""
     try:
         deliberation.record_vote_count(
             number=council.number, motion=motion, counts=[ChannelCount("hand", 12, 1, 0)], by=council.by, now=now
@@ -300,7 +300,7 @@ def _seed_parking_resolution(
 
 
 def _seed_duty_deliveries(stage: DemoContext, matter: str) -> Iterator[datetime]:
-    """Deliver the resolution's three duties, two on time and one late."""
+    """Record the parking resolution's three duties as fulfilled, two on time and one late."""
     for owed in DUTIES:
         yield (now := _get_demo_datetime(stage, IN_FORCE_DAY + owed.took, 900))
         _deliver_duty(stage, matter, owed, now)
@@ -319,7 +319,7 @@ def _deliver_duty(stage: DemoContext, matter: str, owed: DutySpec, now: datetime
 
 
 def _seed_appraisal_meeting(stage: DemoContext, story: Story, matter: str) -> Iterator[datetime]:
-    """Seed the appraisal at which residents rate one duty unsolved, which reopens the matter a level higher."""
+    """Seed the review meeting at which residents rate one duty unsolved, reopening the matter a level higher."""
     people = [stage.get_speaker(said) for said in (story.first, *story.also)]
     meeting = MeetingSeeder(stage, XZ, get_demo_evening(stage, APPRAISAL_DAY))
     yield (now := meeting.begins - timedelta(days=3, hours=1))
@@ -369,7 +369,7 @@ def _record_duty_appraisal(meeting: MeetingSeeder, seat: UUID, duty: Duty, solve
 
 
 def _seed_final_fix(stage: DemoContext, matter: str, voices: int) -> Iterator[datetime]:
-    """Seed the office's new gate in the wall, and call-backs in which most residents rate it solved."""
+    """Seed the parking story's solution, a new gate in a wall, and calls in which most residents say solved."""
     yield (now := _get_demo_datetime(stage, APPRAISAL_DAY + 11, 620))
     due = get_demo_date(stage.today, APPRAISAL_DAY + 11 + DUTY_AFTER_REOPENING.days)
     unit_actions.make_commitment(

@@ -118,7 +118,7 @@ def _create_local_mark_kind(stage: DemoContext, now: datetime) -> MarkKind:
 
 
 def seed_resident_details(stage: DemoContext, *, seed: int, now: datetime) -> None:
-    """Give the demo's residents personal details and marks, and identity numbers where forms need them."""
+    """Give demo residents personal details, status tags (marks), and identity numbers where forms need them."""
     today, chance = stage.today, random.Random(f"{seed} particulars")  # noqa: S311 - a made-up town
     plans, own = {plan.code: plan for plan in COMMUNITIES}, _create_local_mark_kind(stage, now)
     homes: dict[int, list[Person]] = defaultdict(list)

@@ -71,7 +71,7 @@ class VisitScheduler:
         heapq.heappush(self.agenda, (at, self.count, act))
 
     def arrange_visit_round(self, which: Q, now: datetime, *, last: bool = False) -> None:
-        """Plan visits for the matching active pairs; the `last` round leaves some pairs overdue today."""
+        """Plan visits for the matching active care pairs; the demo's final round leaves some overdue today."""
         rows = Pair.objects.filter(which, state=Pair.State.ACTIVE, person__place_path__below=self.path)
         pairs = list(rows.select_related("person", "helper__person").order_by("next_due", "pk"))
         if last and len(pairs) > 2 * OVERDUE_PAIRS:

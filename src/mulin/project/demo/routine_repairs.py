@@ -18,7 +18,7 @@ DELIVERED_AFTER = {"solved": 3, "unjudged": 4, "late": DUE + 3}  # "running" and
 
 
 def _list_speakers(community: str) -> list[StoryVoice]:
-    """Return the named speakers of a community's stories, leaving out the story used by the tour."""
+    """Return the named residents who report in a community's demo stories, except in the tour's story."""
     told = (story.first for story in stories.load_stories() if story is not stories.get_tour_story())
     return [said for said in told if said.community == community and said.speaker and said.door and not said.unit]
 
@@ -37,7 +37,7 @@ def _build_repair_steps(course: str, promised: str, done: str, day: int) -> tupl
 
 @cache
 def load_routine_stories() -> tuple[Story, ...]:
-    """Return the small repairs as stories."""
+    """Load the demo's small routine repairs as scripted cases (stories)."""
     rows, categories = stories.read_toml_file(FILE)["matters"], {usual.code: usual.name for usual in DEFAULT_CATEGORIES}
     speakers = {community: cycle(_list_speakers(community)) for community in {row[0] for row in rows}}
     found = []

@@ -19,7 +19,7 @@ UNSCHEDULED = datetime(1, 1, 1, tzinfo=UTC)
 
 @dataclass(frozen=True)
 class StoryEvent:
-    """One timed event of a demo story: a voice, the opening of its matter, a joined voice, or a step."""
+    """One timed event of a demo story: a report, the opening of its matter, a joined report, or a step."""
 
     at: datetime
     what: Literal["voice", "open", "join", "step"]
@@ -69,7 +69,7 @@ def _pick_gap_minutes(story: Story, beat: StoryEvent, chance: random.Random) -> 
 
 
 def _order_story_events(story: Story) -> Iterator[tuple[int, StoryEvent]]:
-    """Yield a story's (day, event) pairs in order; earlier voices are joined as soon as the matter opens."""
+    """Yield a demo story's (day, event) pairs in order; earlier reports join the matter as soon as it opens."""
     no_time = UNSCHEDULED
     start = story.first.day
     early = [index for index, said in enumerate(story.also, 1) if said.day < start]
@@ -95,7 +95,7 @@ def _order_story_events(story: Story) -> Iterator[tuple[int, StoryEvent]]:
 
 
 def pick_heard_time(said: StoryVoice, recorded: datetime, chance: random.Random) -> datetime:
-    """Return when a voice was heard: at or before the time of recording, depending on its channel."""
+    """Return when a resident made a demo report: at or before its recording, depending on the channel."""
     morning = start_of_day(recorded.date())
     if said.channel in {"talk", "diary"}:
         return morning - timedelta(hours=24 - chance.randint(15, 20))

@@ -59,14 +59,14 @@ class DemoStaff:
     groups: dict[str, Group] = field(default_factory=dict)
 
     def get_worker(self, community: str, turn: int) -> Viewer:
-        """Return one of a community's workers, rotating by `turn`."""
+        """Return one of a community's demo workers; the number `turn` picks them in rotation."""
         names = [
             name for name in (f"{community.lower()}-worker", f"{community.lower()}-worker2") if name in self.viewers
         ]
         return self.viewers[names[turn % len(names)]]
 
     def get_other_colleague(self, community: str, ref: str) -> Viewer:
-        """Return a worker or the secretary of a community whose actor reference is not `ref`."""
+        """Return a worker or the secretary of a community other than the given staff member."""
         team = [
             self.get_worker(community, 0),
             self.get_worker(community, 1),
@@ -75,7 +75,7 @@ class DemoStaff:
         return next(viewer for viewer in team if viewer.ref != ref)
 
     def get_office_member(self, turn: int) -> Viewer:
-        """Return a member of the sub-district office, rotating by `turn`."""
+        """Return a demo member of the sub-district office; the number `turn` picks them in rotation."""
         return self.viewers[OFFICE_LOGINS[turn % len(OFFICE_LOGINS)]]
 
     def get_unit_responder(self, group: Group, turn: int) -> Viewer:

@@ -20,7 +20,7 @@ class BadStory(ValueError):  # noqa: N818 - named by what it is
 
 @dataclass(frozen=True)
 class StoryVoice:
-    """One voice in a demo story; `day` counts from the start of the demo year."""
+    """One resident's report (voice) in a demo story; `day` counts from the start of the demo year."""
 
     community: str
     channel: str
@@ -38,7 +38,7 @@ class StoryVoice:
 
 @dataclass(frozen=True)
 class StoryStep:
-    """One step of a demo story, `after` days after the previous one, with its arguments in `fact`."""
+    """One step of a demo story: its action, its arguments and the days since the previous step."""
 
     do: str
     after: int
@@ -51,7 +51,7 @@ class StoryStep:
 
 @dataclass(frozen=True)
 class Story:
-    """A demo matter from its first voice to its state today."""
+    """A scripted demo case: one matter from the first resident's report to its state today."""
 
     key: str
     first: StoryVoice
@@ -123,7 +123,7 @@ def get_tour_story() -> Story:
 
 
 def list_named_voices(stories: Iterable[Story]) -> Iterator[StoryVoice]:
-    """Yield every voice in the stories whose speaker gives a name."""
+    """Yield every resident's report (voice) in the demo stories whose speaker gives a name."""
     for story in stories:
         for said in (story.first, *story.also):
             if said.speaker:

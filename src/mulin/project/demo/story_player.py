@@ -30,7 +30,7 @@ class StoryPlayer(StorySteps):
             self._perform_event(beat)
 
     def _delay_past_assessment_window(self, planned: datetime) -> datetime:
-        """Delay an event until a day after the assessment window ends, which holidays can extend."""
+        """Delay a demo event until a day after residents' time to rate a matter ends; holidays can extend it."""
         return max(planned, self.held.window_ends + timedelta(days=1)) if self.held.window_ends else planned
 
     def _perform_event(self, beat: StoryEvent) -> None:

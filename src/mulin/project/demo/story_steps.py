@@ -211,7 +211,7 @@ class StorySteps:
         )
 
     def _step_deliver(self, step: StoryStep, _beat: StoryEvent) -> None:
-        """Record that the responsible unit delivers its open commitment."""
+        """Record that the responsible organisation fulfils its open commitment on the story's matter."""
         open_ones = self.held.commitments.filter(delivered_at=None, dropped_at=None, round=self.held.round)
         self._update_matter(
             unit_actions.deliver_commitment(
@@ -238,7 +238,7 @@ class StorySteps:
         )
 
     def _choose_assessment_recorder(self, who: int, how: str) -> Viewer:
-        """Return the viewer who records a resident's assessment.
+        """Return the user who records a resident's rating of how a matter was handled.
 
         This is the resident if the receipt is used. Otherwise it is the call-back worker if the committee or
         the office held the matter, or else a colleague of the worker who recorded the voice.
@@ -284,21 +284,21 @@ class StorySteps:
         )
 
     def _step_call(self, step: StoryStep, _beat: StoryEvent) -> None:
-        """Record that the responsible unit asks the counter to reach the resident."""
+        """Record that the responsible organisation asks community staff to phone the resident."""
         self.call = unit_actions.request_call_to_speaker(
             number=self.number, text=step.text(), by=self._get_assignee_staff(), now=self.now
         )
         self.stage.done += 1
 
     def _step_called(self, step: StoryStep, _beat: StoryEvent) -> None:
-        """Record the outcome of the call that the unit asked for."""
+        """Record the outcome of the call to the resident that the responsible organisation asked for."""
         if self.call is None:
             raise BadStory(f"{self.story.key}: nobody asked to be called")
         matters.record_call_outcome(request=self.call, outcome=step.text(), by=self._get_worker(), now=self.now)
         self.stage.done += 1
 
     def _step_silence(self, _step: StoryStep, _beat: StoryEvent) -> None:
-        """Check that the matter closed by itself because nobody assessed it in time."""
+        """Check that the demo matter closed automatically because no resident rated the result in time."""
         self.held.refresh_from_db()
         if self.held.outcome != "unjudged":
             raise BadStory(f"{self.story.key}: {self.held.phase} {self.held.outcome}")

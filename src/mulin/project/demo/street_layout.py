@@ -40,7 +40,7 @@ HILL = "CP"
 
 @dataclass
 class NetworkBuilder:
-    """The points and ways of the walking network as they are collected, with duplicate points merged."""
+    """A builder that collects the points and paths of the demo's walking network, merging duplicate points."""
 
     points: dict[Spot, int] = field(default_factory=dict)
     spots: dict[Spot, int] = field(default_factory=dict)
@@ -48,7 +48,7 @@ class NetworkBuilder:
     ways: list[dict[str, object]] = field(default_factory=list)
 
     def add_way(self, course: Sequence[Spot], name: str = "", flags: int = int(Way.FOOTPATH)) -> None:
-        """Add a way through the given points to the walking network."""
+        """Add a road or path through the given points to the walking network."""
         numbers = [self.points.setdefault(spot, len(self.points) + 1) for spot in course]
         self.ways.append({"id": len(self.ways) + 1, "points": numbers, "flags": flags, "name": name})
 
@@ -60,7 +60,7 @@ class NetworkBuilder:
 
 
 def build_walking_network(town: Town) -> reach.RawWays:
-    """Build the demo town's walking network in the form that the reach engine reads from maps."""
+    """Build the demo town's walking network in the form that the walking-distance engine reads from maps."""
     drawn = NetworkBuilder()
     blocks = {area.plan.code: area for area in town.areas}
     for r, row in enumerate(GRID):
@@ -144,7 +144,7 @@ def _add_pavement(drawn: NetworkBuilder, area: CommunityLayout, column: int, row
 
 
 def _add_block_crossings(drawn: NetworkBuilder, one: CommunityLayout, other: CommunityLayout, *, east: bool) -> None:
-    """Add crossings between two blocks: lights at the corners and a zebra between, unmarked by villages."""
+    """Add street crossings between two blocks: corner lights and a zebra, or unmarked ones beside a village."""
     quiet = one.plan.village or other.plan.village
     for stop in (PAVEMENT, 500, FAR):
         kind = Point.UNMARKED if quiet else Point.MARKED if stop == 500 else Point.SIGNALS

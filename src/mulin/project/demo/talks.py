@@ -24,7 +24,7 @@ SETTLING, CLOSING = timedelta(minutes=11), timedelta(minutes=4)
 
 @dataclass(frozen=True)
 class TalkItem:
-    """An agenda item of a demo talk: the story it is about, its speeches and its outcome."""
+    """An agenda item of a demo discussion meeting: the story it is about, its speeches and its outcome."""
 
     about: str
     said: tuple[tuple[str, str], ...]
@@ -33,7 +33,7 @@ class TalkItem:
 
 @dataclass(frozen=True)
 class TalkSpec:
-    """A demo talk meeting: `units` attend, `away` units decline, and `came` residents take part."""
+    """A demo discussion meeting: the organisations that attend or decline, and how many residents come."""
 
     key: str
     community: str
@@ -58,7 +58,7 @@ def _parse_talk(raw: dict[str, Any]) -> TalkSpec:
 
 @cache
 def load_talks() -> tuple[TalkSpec, ...]:
-    """Load all demo talks from their TOML files, in date order."""
+    """Load all demo residents' forums (discussion meetings) from their TOML files, in date order."""
     found = [_parse_talk(raw) for file in sorted(FOLDER.glob("*.toml")) for raw in read_toml_file(file)["talk"]]
     return tuple(sorted(found, key=lambda talk: talk.day))
 
@@ -72,7 +72,7 @@ def _compute_item_duration(item: TalkItem) -> timedelta:
 
 
 def _record_talk_session(held: MeetingSeeder, talk: TalkSpec, now: datetime) -> list[UUID]:
-    """Record a talk's sign-ins, speeches and outcomes with their own times; return the residents' seats."""
+    """Record a forum's sign-ins, speeches and outcomes at their own times; return residents' attendance ids."""
     at = held.begins
     seats = held.sign_in_attendees(
         sample_adult_residents(held.stage, talk.community, talk.came, talk.key), now, at - DOORS
@@ -96,7 +96,7 @@ def _announce_talk(held: MeetingSeeder, talk: TalkSpec, now: datetime) -> None:
 
 
 def seed_talk(stage: DemoContext, talk: TalkSpec) -> Iterator[datetime]:
-    """Seed one demo talk: its notice three days ahead, invitations, session and signed minutes."""
+    """Seed one demo residents' forum: its notice three days ahead, invitations, session and signed minutes."""
     begins = get_demo_evening(stage, talk.day)
     held, ends = (
         MeetingSeeder(stage, talk.community, begins),

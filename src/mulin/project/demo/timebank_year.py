@@ -53,7 +53,7 @@ class TimebankSeeder:
     def plan_help(
         self, helper: Person, served: Person, kind: str, begun: datetime, now: datetime, *, from_card: bool = False
     ) -> Help:
-        """Arrange ninety minutes of help, moving them earlier in the day if the helper is already booked."""
+        """Arrange a ninety-minute session of help, earlier in the day if the helper is already booked."""
         self.stage.done += 1
         for start in (begun, begun - HELP_DURATION, begun - 2 * HELP_DURATION, begun - 3 * HELP_DURATION):
             said = HelpPlan(kind, helper, served, start, start + HELP_DURATION, from_card)
@@ -62,7 +62,7 @@ class TimebankSeeder:
         raise RuntimeError(f"{helper.name} has no hour left on {begun:%d %B}")
 
     def record_help_given(self, row: Help, now: datetime) -> Help:
-        """Record planned help as given, with a signed receipt."""
+        """Record that a planned session of help took place, with a signed receipt."""
         self.stage.done += 1
         began, ended = row.planned_from or now, row.planned_until or now
         return helping.record_help_given(
@@ -70,12 +70,12 @@ class TimebankSeeder:
         )
 
     def approve_help(self, row: Help, now: datetime) -> Help:
-        """Approve claimed hours as a second worker."""
+        """Approve a helper's claimed time bank hours, acting as a second community worker."""
         self.stage.done += 1
         return claims.approve_help(row=row, by=self.get_staff_member(1), now=now)
 
     def seed_regular_help(self) -> Timeline:
-        """Seed help about every two months, from planning to credit, leaving the last claims unapproved."""
+        """Seed a session of help about every two months, from plan to credit; the last claims stay unapproved."""
         first, every = (FIRST + 2 * self.turn * EVERY + 1, 4 * EVERY) if self.turn else (FIRST, EVERY)
         for turn, day in enumerate(range(first, YEAR + 3, every)):
             begun = start_of_day(get_demo_date(self.stage.today, day)) + 14 * HOUR
@@ -129,7 +129,7 @@ class TimebankSeeder:
         claims.reject_help(row=row, reason=why, by=self.get_staff_member(2), now=begun + 22 * HOUR)
 
     def apply_for_hour(self, person: Person, kind: str, words: str, now: datetime, service: str = "") -> Application:
-        """Apply at the counter for one hour on a resident's behalf."""
+        """File a resident's one-hour time bank application for them, as staff at the service desk."""
         self.stage.done += 1
         return applications.create_card_application(
             person=person, kind=kind, minutes=60, words=words, service=service, by=self.get_staff_member(0), now=now
@@ -216,7 +216,7 @@ def seed_cross_community_help(one: TimebankSeeder, other: TimebankSeeder) -> Tim
 
 
 def seed_hour_settlement(stage: DemoContext) -> Timeline:
-    """Seed one settlement of the hours that the communities owe each other."""
+    """Seed one settlement of the time bank hours that the communities owe each other."""
     now = start_of_day(get_demo_date(stage.today, YEAR - 80)) + 15 * HOUR
     yield now
     if not any(one.open for one in community_balances.compute_community_balances()):

@@ -68,7 +68,10 @@ COMPOUND_CATEGORIES = ("shared", "property")
 
 
 def seed_category_routes(ground: DemoPlaces, groups: dict[str, Group], *, by: Viewer, now: datetime) -> int:
-    """Route categories to units by place and return the number of routes; the office handles the rest."""
+    """Seed rules for which unit handles each report category per place; return their count.
+
+    The office handles the rest.
+    """
     lines = [(ground.street, category, groups[key]) for category, key in CATEGORY_ROUTES]
     for plan in COMMUNITIES:
         unit = groups.get(f"{plan.code}:property") or groups[f"{plan.code}:committee"]

@@ -107,7 +107,7 @@ class Simulation:
 
 
 def run_reduced_nightly_jobs(now: datetime) -> None:
-    """Run only the nightly jobs whose date shows in the register; the others wait for the next full tick."""
+    """Run only the nightly jobs that leave a dated register entry; the rest wait for the next full run."""
     today = to_local_date(now)
     running = Matter.objects.filter(closed_at=None).values_list("window_ends", "paused_until", "due_at", "told")
     if any(ends and ends <= now for ends, _paused, _due, _told in running):
@@ -121,7 +121,7 @@ def run_reduced_nightly_jobs(now: datetime) -> None:
 
 @cache
 def load_everyday_voices(name: str) -> list[dict[str, Any]]:
-    """Load one TOML file of minor everyday voices."""
+    """Load one TOML file of the demo's minor everyday reports (voices) from residents."""
     return list(stories.read_toml_file(EVERYDAY / f"{name}.toml")["voice"])
 
 

@@ -66,7 +66,7 @@ def _save_new_revision(street: Street) -> None:
 
 
 def _find_known_street(status: dict[str, Any], address: str) -> Street | None:
-    """Find a sub-district by register identity, else by name, so a new register cannot shed its witnessed codes."""
+    """Find a sub-district by register identity, else by name, so a new register cannot escape old check codes."""
     named = Street.objects.filter(Q(address=address) | Q(removed_at__isnull=False), name=status["name"])
     latest = named.order_by(F("removed_at").desc(nulls_first=True))
     return Street.objects.filter(identity=status["identity"]).first() or latest.first()
@@ -140,7 +140,7 @@ def replace_street_token(*, street: Street, token: str, by: Viewer, now: datetim
 
 
 def remove_street(*, street: Street, by: Viewer, now: datetime) -> None:
-    """Stop polling a sub-district and delete its token; its witnessed codes and alarms are kept."""
+    """Stop polling a sub-district and delete its token; its recorded daily check codes and alarms are kept."""
     require_sitewide_permission(by, ADMIN_PERMISSION)
     with district_transaction(by, now) as acts:
         street = Street.objects.get(pk=street.pk)
@@ -191,7 +191,7 @@ def acknowledge_alarm(*, alarm: Alarm, reason: str, by: Viewer, now: datetime) -
 
 
 def forward_method_card(*, card: MethodCard, streets: Sequence[Street], by: Viewer, now: datetime) -> None:
-    """Queue a method card for delivery to other sub-districts, skipping those already sent this revision."""
+    """Queue a working-method card for other sub-districts, skipping those already sent this revision."""
     require_sitewide_permission(by, VIEW_PERMISSION)
     require(streets, _("请选择至少一个街道。"))
     require(all(one.pk != card.street_id for one in streets), _("这条工作法就是这个街道的。"))

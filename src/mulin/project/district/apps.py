@@ -11,7 +11,7 @@ class DistrictConfig(AppConfig):
     verbose_name = "区级汇总"
 
     def ready(self) -> None:
-        """Register policies, tasks, entry texts and the hourly job, and make witnessed codes append-only."""
+        """Register policies, tasks, entry texts and the hourly job; make recorded check codes append-only."""
         from mulin.core.records import appendonly  # noqa: PLC0415
         from mulin.project.district import entry_text, models, policies, polling, tasks  # noqa: PLC0415
 

@@ -17,7 +17,7 @@ UNREADABLE = {Problem.INVALID, Problem.WRONG_HOST}  # a street's 400 or 422 to a
 
 @dataclass(frozen=True)
 class PollRequest:
-    """The parameters of a poll; `entry` is the last entry witnessed, `cards` the files to send by delivery id."""
+    """The parameters of one poll of a sub-district, with the last register entry seen and the cards to send."""
 
     address: str
     token: str = field(repr=False)
@@ -51,7 +51,7 @@ def fetch_street_status(address: str, token: str) -> dict[str, Any]:
 
 
 def fetch_street_reading(question: PollRequest) -> PollResult:
-    """Fetch a sub-district's data, history first, so that broken figures cannot stop it being witnessed."""
+    """Fetch a sub-district's data, check codes first, so that broken figures cannot stop their recording."""
     reading, address, token, months = PollResult(), question.address, question.token, question.months
     if not token:
         return PollResult(Problem.KEY_LOST)

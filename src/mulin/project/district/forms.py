@@ -53,7 +53,7 @@ class AlarmReasonForm(forms.Form):
 
 
 class ForwardCardForm(forms.Form):
-    """A form for choosing the sub-districts to offer a method card to."""
+    """A form for choosing the sub-districts to offer a working-method card to."""
 
     streets: forms.ModelMultipleChoiceField[Street] = forms.ModelMultipleChoiceField(
         label=_("推荐给哪些街道"), queryset=None, to_field_name="uuid", widget=forms.CheckboxSelectMultiple
@@ -65,7 +65,7 @@ class ForwardCardForm(forms.Form):
 
 
 class AcceptOfferForm(PlaceChoicesMixin):
-    """A form for the place that adopts an offered method card; a hidden field holds the revision displayed."""
+    """A form for the place that adopts an offered working-method card; a hidden field holds the revision."""
 
     place: forms.ModelChoiceField[Place] = forms.ModelChoiceField(
         label=_("学到哪里"), queryset=None, to_field_name="code", empty_label=None

@@ -51,7 +51,7 @@ def record_history_alarm(street: Street, kind: Alarm.Kind, now: datetime, **fact
 
 
 def witness_history(street: Street, history: Mapping[str, Any], now: datetime, *, replaced: bool = False) -> None:
-    """Record a sub-district's new check codes and register head, raising an alarm if its history changed.
+    """Record a sub-district's new check codes and latest register hash; raise an alarm if its history changed.
 
     The caller has locked `street` and saves it. The head covers what was written since the last sealed
     day: the entry that was last before must still have its hash.
@@ -80,7 +80,10 @@ def witness_history(street: Street, history: Mapping[str, Any], now: datetime, *
 
 
 def check_verification_findings(street: Street, status: Mapping[str, Any], now: datetime) -> None:
-    """Raise an alarm if a sub-district's own verification finds more; an in-place edit changes no daily code."""
+    """Raise an alarm if a sub-district's verification of its own register finds more faults than before.
+
+    An in-place edit changes no daily code.
+    """
     before, after = ((one.get("verification") or {}).get("findings", 0) for one in (street.last_status, status))
     if after > before:
         record_history_alarm(street, Alarm.Kind.UNVERIFIED, now)

@@ -154,7 +154,7 @@ class MethodCard(models.Model):
 
 
 class OfferState(models.TextChoices):
-    """The states of a method card that the district forwarded to a sub-district."""
+    """The states of a working-method card that the district forwarded to a sub-district."""
 
     QUEUED = "queued", _("待送达")
     WAITING = "waiting", _("等街道决定")
@@ -164,7 +164,7 @@ class OfferState(models.TextChoices):
 
 
 class Delivery(models.Model):
-    """The district's record of one revision of a method card sent to another sub-district."""
+    """The district's record of one revision of a working-method card sent to another sub-district."""
 
     card = models.ForeignKey(MethodCard, on_delete=models.CASCADE, related_name="deliveries")
     street = models.ForeignKey(Street, on_delete=models.PROTECT, related_name="deliveries")
@@ -180,7 +180,7 @@ class Delivery(models.Model):
 
 
 class Offer(models.Model):
-    """A method card received from the district; nothing is published until the sub-district imports it."""
+    """A working-method card from the district; nothing is published until the sub-district imports it."""
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     place_path = models.CharField(max_length=120)

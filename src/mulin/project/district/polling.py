@@ -53,7 +53,7 @@ def _build_poll_request(street: Street, now: datetime) -> PollRequest:
 
 
 def _replace_method_cards(street: Street, files: Sequence[str]) -> None:
-    """Replace a sub-district's stored method cards, skipping files that this version cannot read."""
+    """Replace a sub-district's stored working-method cards, skipping files this version cannot read."""
     cards: dict[str, dict[str, Any]] = {}
     for file in files:
         with catch_refusal():

@@ -94,13 +94,13 @@ def compute_histogram_median(amounts: Mapping[int, int]) -> int | None:
 
 @dataclass
 class DistrictIndicator:
-    """One indicator across sub-districts; `sent` holds those that used this month and definition version."""
+    """One indicator across the sub-districts that reported it for the same month and definition version."""
 
     definition: IndicatorDefinition
     sent: dict[Street, dict[str, Any]]
 
     def compute_total(self, *, recounted: bool = False) -> dict[str, Any] | None:
-        """Total the stored figures, or the latest recounts; return None if no sub-district sent any."""
+        """Total an indicator over the sub-districts, as stored or as recounted; None if none of them sent it."""
         sums = [(one["recounted"] if recounted else None) or one["kept"] for one in self.sent.values()]
         amounts: Counter[int] = Counter()
         for line in (line for one in self.sent.values() for line in one["amounts"]):

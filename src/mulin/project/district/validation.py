@@ -72,7 +72,7 @@ def _require_parts_within_totals(rows: Iterable[Mapping[str, Any]]) -> None:
 
 
 def validate_history_response(answer: Any) -> dict[str, Any]:
-    """Validate and return a sub-district's daily check codes and register head."""
+    """Validate and return a sub-district's daily check codes and its register's latest entry hash."""
     history: dict[str, Any] = conform_to_schema(answer, api_schemas.HISTORY)
     _require_distinct_rows(history["days"], "day")
     return history
@@ -90,7 +90,7 @@ def validate_figures_response(answer: Any, months: Sequence[str]) -> dict[str, A
 
 
 def validate_distances_response(answer: Any, latest: str) -> dict[str, Any]:
-    """Validate and return a sub-district's "four distances" indicators, for a month no later than `latest`."""
+    """Validate and return a sub-district's indicators of closeness to residents, for a month up to `latest`."""
     distances: dict[str, Any] = conform_to_schema(answer, api_schemas.DISTANCES)
     _require_valid(distances["month"] is None or distances["month"] <= latest)
     _require_distinct_rows(distances["figures"], "key")

@@ -120,7 +120,7 @@ class BooksImport:
         return "new" if new else "same"
 
     def _plan_ended_copies(self, line: NewCopy, count: int, row: ImportRow) -> str:
-        """Plan a row of copies without barcodes that are lost, withdrawn or broken."""
+        """Plan the import of a row of book copies without barcodes that are lost, withdrawn or broken."""
         if count > 1 and _PARTIAL_COUNT.search(row.text(ENDED_WORDS)):
             said = _("“%(text)s”说的是其中几册。请把这几册另写一行。")
             raise Wrong("count", said % {"text": row.text(ENDED_WORDS)[:20]})

@@ -38,7 +38,7 @@ _UNTICKED = {"", "否", "×", "x", "0", *EMPTY_WORDS}
 
 
 def read_inventory_form(draft: ImportDraft) -> None:
-    """Read the columns of the state's inventory form (清产核资): uses that are ticked, and 数量或建筑面积."""
+    """Read two parts of the state's asset inventory form (清产核资): ticked uses, and quantity or floor area."""
     keys = [normalize_heading(head) for head in draft.sheet.head]
     uses = {column: _USES[key] for column, key in enumerate(keys) if key in _USES}
     if "state" not in draft.mapped and len(set(uses.values())) > 1:
@@ -148,7 +148,7 @@ class AssetMatcher:
                 yield from ((row, asset) for asset in self._find_renamed_assets(row)[:1])
 
     def looks_like_another_list(self) -> bool:
-        """Return whether too few rows have the name that is stored under their number."""
+        """Return whether a list seems to be a different one: too few rows match the asset stored under their number."""
         return NameAgreement(len(self._unmoved), sum(1 for _clash in self.find_number_clashes())).is_another_list
 
     def find_unlisted_assets(self, *, other_list: bool) -> list[Asset]:

@@ -30,12 +30,12 @@ def clean_cell_text(text: str, most: int) -> str:
 
 
 def parse_optional_cell(row: ImportRow, code: str, otherwise: Any, read: Callable[..., Any], *more: object) -> Any:
-    """Parse a cell with `read`; return `otherwise` if the cell is empty or invalid."""
+    """Parse a cell with the given parser; return the given fallback if the cell is empty or invalid."""
     return row.parse_field(code, otherwise, read, row.text(code), *more) if row.text(code) else otherwise
 
 
 class OwnerResolver:
-    """A lookup of the collective's accounts that a row belongs to: by name, or the only ones in its village."""
+    """A lookup of the village collective's ledger for an import row: by name, or the only one in its village."""
 
     def __init__(self, by: Viewer, community: Place | None, atlas: PlaceIndex) -> None:
         self._by, self._community, self._atlas = by, community, atlas

@@ -44,7 +44,7 @@ _OWN_UNIT = {
 
 @dataclass
 class UnitEvidence:
-    """The evidence in a sheet about the unit of one column.
+    """The clues in a spreadsheet about one column's unit of measurement.
 
     `clear` has a sentence for each unit that is stated for the whole column, `by_row` the units stated for single rows
     and `rows_say` where. `hints` are sentences about what may or may not be a unit.
@@ -59,7 +59,7 @@ class UnitEvidence:
 
 
 def _normalize_unit_name(word: str, measure: Measure) -> str:
-    """Return the standard name of the unit that a word means, or "" for an unsupported unit."""
+    """Return the standard name of the unit of measurement that a word means, or "" if it is unsupported."""
     unit = parsing.find_area_unit(word) if measure is AREA else word.rstrip("元圆") + YUAN
     return unit if unit in measure.units else ""
 
@@ -72,7 +72,7 @@ def _quote_match_in_context(text: str, found: re.Match[str]) -> str:
 
 
 def _collect_units_from_text(text: str, code: str, measure: Measure, where: str, evidence: UnitEvidence) -> None:
-    """Record the units named in a heading, title, sheet name or note; `where` says which of these it is."""
+    """Record the units of measurement named in a heading, title, sheet name or note, and where each stood."""
     said = {
         "head": _("列名写着“%(text)s”。"),
         "title": _("表头上写着“%(text)s”。"),
@@ -119,7 +119,7 @@ def _infer_unit_from_format(form: str, measure_name: str) -> str:
 def _collect_row_units(
     draft: ImportDraft, column: int, measure: Measure, bare: Sequence[SheetRow], evidence: UnitEvidence
 ) -> None:
-    """Record the units of individual rows, from their number format or from a unit column."""
+    """Record each row's unit of measurement, from its number format or from a unit column."""
     heads = draft.sheet.head
     beside = [
         at for at, name in enumerate(heads) if normalize_heading(name) in _UNIT_HEADS or at == draft.mapped.get("unit")
@@ -163,7 +163,7 @@ def _collect_stray_unit_hints(draft: ImportDraft, bare: Sequence[SheetRow], evid
 def _collect_conflicting_units(
     texts: Sequence[str], bare: Sequence[str], measure: Measure, evidence: UnitEvidence
 ) -> None:
-    """Record cells with an explicit unit that casts doubt on the column's bare figures."""
+    """Record cells whose stated unit of measurement casts doubt on the column's figures that state none."""
     if measure is AREA:
         units = {parsing.find_area_unit(text) for text in texts} - {""}
         if evidence.clear and not evidence.by_row and units - evidence.clear.keys():
@@ -195,7 +195,7 @@ def _gather_unit_evidence(draft: ImportDraft, code: str, measure: Measure, bare:
 
 
 def _preselect_unit(evidence: UnitEvidence, measure: Measure, rows: int) -> str:
-    """Return the unit that the evidence establishes beyond doubt, or ""."""
+    """Return the unit of measurement that the spreadsheet establishes for a column beyond doubt, or ""."""
     clear, of_rows = set(evidence.clear), set(evidence.rows_say)
     if evidence.contradicted or len(clear) > 1:
         return ""
@@ -206,7 +206,7 @@ def _preselect_unit(evidence: UnitEvidence, measure: Measure, rows: int) -> str:
 
 
 def _list_unit_choices(evidence: UnitEvidence, measure: Measure, wanted: Collection[str]) -> Iterator[tuple[str, str]]:
-    """Yield the common units as choices, plus any rare unit that the sheet or an answer names."""
+    """Yield the common units of measurement as choices, plus any rare one that the sheet or an answer names."""
     names = {"元": _("元"), "万元": _("万元"), "平方米": _("平方米"), "亩": _("亩")}
     mentioned = "".join(evidence.hints)
     for unit in measure.units:

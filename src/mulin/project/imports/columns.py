@@ -189,7 +189,7 @@ def _build_owner_question(
 
 
 def _is_value_shared(draft: ImportDraft, column: int, subject: int, other: int) -> bool | None:
-    """Return whether rows that name the same second person repeat a column's value; None if no rows show it."""
+    """Return whether import rows naming the same other person repeat a column's value; None if unknown."""
     first: dict[str, tuple[str, str]] = {}
     same = Counter[bool]()
     for line in draft.sheet.lines:

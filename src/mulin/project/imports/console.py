@@ -29,7 +29,7 @@ def parse_answer_options(options: Sequence[str]) -> dict[str, str]:
 
 
 def parse_unit_options(units: Sequence[str]) -> dict[str, str]:
-    """Parse `--unit` options into answers, keyed by the alias of the question that each answers."""
+    """Parse `--unit` options (units of measurement) into answers, keyed by the alias of each one's question."""
     return {f"unit:{'money' if unit in parsing.MONEY_UNITS else 'area'}": unit for unit in units}
 
 

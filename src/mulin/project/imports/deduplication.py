@@ -161,7 +161,7 @@ class MatchResult(Enum):
 
 
 class KnownMessage(NamedTuple):
-    """An already known message: its display name and the values to compare; `words` is None once erased."""
+    """A stored or earlier message to check imports against for duplicates; its text is None once erased."""
 
     called: str
     ticket: str
@@ -187,7 +187,7 @@ class KnownMessage(NamedTuple):
 
     @classmethod
     def from_voice(cls, voice: Voice) -> KnownMessage:
-        """Build a known message from a stored report; one heard at its recording time counts as undated."""
+        """Build a message for duplicate checks from a stored report; undated if made at its recording time."""
         own = voice.source_key.removeprefix(LEGACY_KEY_PREFIX) if voice.source_key.startswith(LEGACY_KEY_PREFIX) else ""
         number = voice.ticket or ("" if _HASH.fullmatch(own) else normalize_ticket_number(own))
         heard = None if voice.heard_at == voice.recorded_at else voice.heard_at.replace(second=0, microsecond=0)

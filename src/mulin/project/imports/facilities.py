@@ -170,11 +170,11 @@ class FacilitiesImport:
 
     @cached_property
     def _arrangements(self) -> list[arrangement_checks.Arrangement]:
-        """All scheduled arrangements that may depend on a facility."""
+        """All scheduled events and other promised plans that may depend on a facility."""
         return [one for _watch, one in arrangement_checks.list_all_arrangements(self._now)]
 
     def _note_dependent_arrangements(self, row: ImportRow, facility: Facility) -> None:
-        """Add the arrangements that depend on a facility to the preview."""
+        """Add to the import preview the scheduled events and other plans that depend on a facility."""
         if titles := [
             one.title for one in self._arrangements if arrangement_checks.get_dependency_key(facility) in one.rests_on
         ]:

@@ -20,24 +20,24 @@ MOST_QUESTIONS, LONGEST_WORD = 6, 20  # about one column; more unknown words are
 
 
 def get_lookup_viewer(by: Viewer) -> Viewer:
-    """Return the viewer for looking up facts and identity numbers; the system viewer gets to read everywhere."""
+    """Return the user as whom residents' details and identity numbers are read; the system may read all."""
     return Viewer(ref=by.ref, grants=(Grant(SENSITIVE), Grant("people.read"))) if by.ref == SYSTEM.ref else by
 
 
 class FactColumnFinder:
-    """A finder that assigns each column to at most one fact, and only if it is about the row's person."""
+    """A finder that assigns each column to at most one resident attribute, if it is about the row's person."""
 
     def __init__(self, draft: ImportDraft) -> None:
         self._draft, self._heads = draft, analyze_headings(draft.sheet.head)
         self._taken = {column for code, column in draft.mapped.items() if code != "door"}  # may be the 户籍地址 too
 
     def has_more(self) -> bool:
-        """Return whether any column is not yet assigned to a field or a fact."""
+        """Return whether any column is not yet assigned to an import field or a resident attribute."""
         taken = {*self._taken, *self._draft.mapped.values()}
         return any(name and column not in taken for column, name in enumerate(self._draft.sheet.head))
 
     def claim_fact_columns(self, fact: Fact, *, several: bool = False) -> list[int]:
-        """Claim a fact's non-empty columns: the likeliest, or with `several` all that are about the row's person."""
+        """Claim a resident attribute's likeliest non-empty column, or with `several` all about the row's person."""
         draft = self._draft
         field = ImportField(fact.key, fact.headings[0], fact.headings, others=RELATIVES, personal=True)
         owners = {

@@ -51,7 +51,7 @@ def _get_grid_name(names: dict[str, str], word: str) -> str:
 
 
 def _clean_grid_name(word: str, homes: list[str]) -> str:
-    """Strip a leading community name from a grid's name, and expand a bare number."""
+    """Strip a leading community name from a management grid's name, and expand a bare number."""
     name = collapse_whitespace(word)
     name = next(
         (rest for home in homes if (rest := name.removeprefix(home).strip(" -—·")) not in {name, "", "网格"}), name
@@ -70,7 +70,7 @@ class GridAssignments:
         self._pending: tuple[str, str] | None = None
 
     def check(self, row: ImportRow, who: str, path: str, *, gone: bool) -> None:
-        """Refuse a second grid for one door; a row counts after `accept_row_grid`, unless its person has left."""
+        """Refuse a second management grid for one flat; only accepted rows of people who have not left count."""
         name, self._pending = row.text(GRID), None
         if not name or gone or path == get_community_path(path):
             return
@@ -82,7 +82,7 @@ class GridAssignments:
         self._pending = who, path
 
     def accept_row_grid(self, row: ImportRow, outcome: str) -> str:
-        """Record an accepted row's grid; a new grid turns an otherwise unchanged row into a changed one."""
+        """Record an accepted row's management grid; a new grid makes an otherwise unchanged row a changed one."""
         pending, self._pending = self._pending, None
         if pending is None or not outcome or row.faults:
             return outcome

@@ -21,13 +21,13 @@ _UNITS = {"工作日": "working_days", "小时": "hours"}
 
 
 def find_handover_column(head: tuple[str, ...]) -> int | None:
-    """Return the index of the hand-over time's column, which is no field as it may double as the call time."""
+    """Return the index of the column of hotline tickets' hand-over times, which may also be the call times."""
     keys = [normalize_heading(one) for one in head]
     return next((keys.index(name) for name in _HANDOVER if name in keys), None)
 
 
 def mark_handover_column_read(draft: ImportDraft) -> None:
-    """Keep the hand-over column out of the preview's list of unread columns."""
+    """Keep the column of hotline tickets' hand-over times out of the preview's list of unread columns."""
     if (column := find_handover_column(draft.sheet.head)) is not None:
         draft.mark_columns_read(column)
 

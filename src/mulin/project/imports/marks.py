@@ -43,7 +43,7 @@ _UNSURE = re.compile("申请|待|拟|疑|边缘|未|非|不|[?？]")
 
 
 class ImportedMark(NamedTuple):
-    """One imported mark of a resident; its kind goes by name, since two communities may each define the same one."""
+    """A resident's imported status tag (mark); its kind goes by name, as two communities may each define it."""
 
     name: str
     holds: bool
@@ -53,7 +53,7 @@ class ImportedMark(NamedTuple):
 
 
 def load_imported_marks(text: str) -> list[ImportedMark]:
-    """Deserialise the marks that `read_mark_columns` attached to an import row."""
+    """Deserialise the resident's status tags (marks, such as living alone) attached to an import row."""
     return [ImportedMark(*one) for one in json.loads(text or "[]")]
 
 
@@ -64,7 +64,7 @@ def _parse_optional_day(text: str) -> date | None:
 
 
 def _parse_mark_details(name: str, text: str) -> ImportedMark:
-    """Parse the bracketed text after a mark: a detail, its dates, or a note that it has ended."""
+    """Parse the bracketed text after a resident's status tag: a detail, dates, or a note that it has ended."""
     said, details = ImportedMark(name, holds=True), []
     for part in filter(None, map(str.strip, re.split("[;；,，]", text))):
         until = re.fullmatch(r"(?:有效期)?(?:至|到|截至|截止到?)(.+)|(.+?)(?:为?止|到期|取消|退出|停发|结束)", part)
@@ -98,7 +98,7 @@ def _get_mark_name(fact: Fact) -> str:
 
 
 def _parse_mark_flag(fact: Fact, text: str) -> ImportedMark | None:
-    """Parse a cell of a mark's own yes/no column, such as 是, √, 否, 是（二级）, 二级 or 已取消."""
+    """Parse a cell of a resident status tag's yes/no column, such as 是, √, 否, 是（二级）, 二级 or 已取消."""
     name, found = _get_mark_name(fact), _ASIDE.fullmatch(text)
     if found is None:
         raise Refusal(text)
@@ -117,7 +117,7 @@ def _parse_mark_flag(fact: Fact, text: str) -> ImportedMark | None:
 
 
 def _parse_mark_item(flags: Sequence[Fact], text: str) -> ImportedMark:
-    """Parse one of several marks in a cell, such as 独居, 残疾（二级）, 二级残疾 or 独居（至2026-03-31）."""
+    """Parse one of a cell's resident status tags: 独居, 残疾（二级）, 二级残疾 or 独居（至2026-03-31）, say."""
     found = _ASIDE.fullmatch(text)
     word = found["name"] if found else ""
     if found and (fact := facts.find_fact_by_heading(word, flags)):
@@ -130,7 +130,7 @@ def _parse_mark_item(flags: Sequence[Fact], text: str) -> ImportedMark:
 def _parse_mark_column(
     draft: ImportDraft, fact: Fact, flags: Sequence[Fact], column: int
 ) -> dict[str, list[ImportedMark]]:
-    """Map each distinct text of a column to the marks it states."""
+    """Map each distinct text of a column to the resident status tags (marks) that it states."""
     read, unknown = defaultdict[str, list[ImportedMark]](list), dict[str, None]()
     owner = next((one for one in flags if f"{one.key}.detail" == fact.key), fact)
     for word in list_distinct_values(draft, column):
@@ -161,7 +161,7 @@ def _parse_mark_column(
 
 
 def _parse_mark_detail_cell(flag: Fact, text: str) -> ImportedMark:
-    """Parse a cell of a mark's detail column, such as a disability grade; it may also hold a plain yes."""
+    """Parse a cell that details a resident's status tag, such as a disability grade, or holds a plain yes."""
     with suppress(Refusal):
         if text != "1" and (said := _parse_mark_flag(flag, text)):  # 1 is a grade here
             return said
@@ -173,7 +173,7 @@ def _describe_cell_marks(labels: dict[str, str], read: dict[str, list[ImportedMa
 
 
 def describe_imported_mark(said: ImportedMark, label: str) -> str:
-    """Describe an imported mark with its label, detail and dates."""
+    """Describe a resident's imported status tag (mark) with its label, detail and dates."""
     if not said.holds:
         return _("不是“%(mark)s”") % {"mark": label}
     since = said.starts_on and _("%(day)s 起") % {"day": said.starts_on}
@@ -182,7 +182,7 @@ def describe_imported_mark(said: ImportedMark, label: str) -> str:
 
 
 def _merge_row_marks(said: Sequence[ImportedMark]) -> Iterator[ImportedMark]:
-    """Merge a row's values into one per mark, dropping a mark that one column affirms and another denies."""
+    """Merge a row's values into one per status tag, dropping a tag that one column affirms and another denies."""
     for name in dict.fromkeys(one.name for one in said):
         some = [one for one in said if one.name == name]
         if len({one.holds for one in some}) == 1:
@@ -191,7 +191,7 @@ def _merge_row_marks(said: Sequence[ImportedMark]) -> Iterator[ImportedMark]:
 
 
 def read_mark_columns(draft: ImportDraft, finder: FactColumnFinder, catalogue: Sequence[Fact]) -> list[int]:
-    """Read every column of marks; return the line numbers of newcomers, whom lists note among the marks."""
+    """Read all columns of residents' status tags; return the line numbers of those tagged as newcomers."""
     wanted = [fact for fact in catalogue if fact.key.partition(".")[0] in {"mark", NEWCOMER}]
     flags = [fact for fact in wanted if fact.type is FactType.YES_NO]
     labels = {_get_mark_name(fact): str(fact.label) for fact in wanted}

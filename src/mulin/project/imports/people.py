@@ -310,7 +310,7 @@ class PeopleImport:
 
 
 def _require_unambiguous_entrance(home: ResolvedHome, residents: ResidentIndex) -> None:
-    """Refuse 3-2-201 as the registered 3-201 if that flat has residents and none of them is in the list."""
+    """Refuse to take address 3-2-201 for the registered flat 3-201 if it has residents, none in the list."""
     if home.entrance not in {"", "1"} and residents.has_only_unlisted_residents(home.path):
         said = _(
             "登记的%(door)s没有写单元，住的是别人。是同一户，请去掉单元；是另一户，请先在“地方”里加上带单元的门牌。"

@@ -81,7 +81,7 @@ class ImportRow:
             self.changes.append(ValueChange(self.line, who, str(what), before, after))
 
     def parse_field(self, code: str, otherwise: T, clean: Callable[..., T], *values: object) -> T:
-        """Return `clean(*values)`; if that refuses, record the error on the row and return `otherwise`."""
+        """Parse a field with the given function; if that refuses, record the row's error and return the fallback."""
         if code in self.faults:
             return otherwise
         try:
@@ -178,7 +178,7 @@ def _is_intact_phone_number(one: ImportField, row: ImportRow) -> bool:
 def validate_import_rows(
     sheet: Sheet, fields: tuple[ImportField, ...], mapped: Mapped, take: RowHandler, progress: ProgressCallback | None
 ) -> ImportPlan:
-    """Pass each row to `take`, which returns "new", "changed" or "same" or records errors; return the plan."""
+    """Run a validator on each row, which says "new", "changed" or "same" or records errors; return the plan."""
     plan = ImportPlan()
     labels = {one.code: str(one.label) for one in fields}
     order = list(labels)

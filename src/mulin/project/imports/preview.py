@@ -137,7 +137,10 @@ def _preview_or_store_sheet(
 
 
 def _save_choices_with_upload(upload: staging.StagedUpload, sheet: Sheet, draft: ImportDraft) -> None:
-    """Save the answers with the upload, for its rejected rows and its job, whose arguments may hold no free text."""
+    """Save the user's answers with the upload, for its rejected-rows file and its background job.
+
+    The job's arguments may hold no free text.
+    """
     choices = rejected_rows.collect_choices_to_embed(sheet.head, draft, upload.coordinates)
     quantities = [column for _code, column, _measure in list_quantity_columns(draft)]
     staging.save_upload_metadata(replace(upload, answers=draft.answers, choices=choices, quantities=quantities))

@@ -17,7 +17,7 @@ WAN, YI = 10**4 * 100, 10**8 * 100  # fen
 
 
 class Measure(NamedTuple):
-    """A kind of quantity, with `read(text, unit)` and `show` working in hundredths; counts have no `units`."""
+    """A kind of quantity with its parser and formatter, in hundredths; counts have no units of measurement."""
 
     name: str
     read: Callable[[str, str], parsing.Quantity]
@@ -70,5 +70,5 @@ def list_quantity_columns(draft: ImportDraft) -> Iterator[tuple[str, int, Measur
 
 
 def format_unit_key(code: str) -> str:
-    """Return the key under which a row stores the unit of a field's bare figure."""
+    """Return the key under which an import row stores the unit of measurement of a field's figure."""
     return f"{code}_unit"

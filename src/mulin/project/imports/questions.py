@@ -86,7 +86,7 @@ class ImportQuestion:
 
     @property
     def memory_key(self) -> str:
-        """Return the key under which the answer is remembered; a hash, because keys and evidence quote cells."""
+        """Return the key under which an import answer is remembered; a hash, as questions quote cell contents."""
         return _hash_parts(self.key, self.preselected, self.evidence)
 
     def find_choice(self, text: str) -> str:
@@ -95,7 +95,7 @@ class ImportQuestion:
 
 
 class AnswerOrigin(StrEnum):
-    """The sources of an answer to an import question."""
+    """The ways in which an import question got its answer, such as remembered from an earlier import."""
 
     GIVEN = "given"
     RETURNED = "returned"

@@ -78,7 +78,7 @@ def strip_reasons_and_examples(sheet: Sheet) -> Sheet:
 
 
 def _extract_embedded_choices(sheet: Sheet) -> Sheet:
-    """Move the embedded line of choices out of a sheet's title; a corrupted line is ignored."""
+    """Move the line of earlier import choices out of a re-uploaded sheet's title; ignore a corrupted line."""
     title, mark, rest = sheet.title.partition(CHOICES_PREFIX)
     if not mark:
         return sheet
@@ -101,7 +101,7 @@ def collect_choices_to_embed(head: tuple[str, ...], draft: ImportDraft, coordina
 
 
 def format_choices_line(choices: Mapping[str, str]) -> str:
-    """Format the line of choices that stands above the headings of a file of rejected rows."""
+    """Format the line of the user's import choices that stands above the headings of a rejected-rows file."""
     return CHOICES_PREFIX + json.dumps(choices, ensure_ascii=False)
 
 

@@ -34,7 +34,7 @@ _READ = {*PARTICULARS, NUMBER, MARKS}
 
 @dataclass(frozen=True, slots=True)
 class DetailChanges:
-    """The details in an import row that are not stored yet; new marks have no primary key."""
+    """A resident's details in an import row that are not stored yet; new status tags have no primary key."""
 
     particulars: tuple[tuple[str, str | date], ...] = ()
     number: str = ""
@@ -155,7 +155,7 @@ class StoredDetails:
             yield mark
 
     def _build_mark(self, said: ImportedMark, kind: MarkKind, running: Mark | None) -> Mark | None:
-        """Return the person's current mark updated from the list, or a new one; values not in the list are kept."""
+        """Return a resident's status tag (mark) updated from the list, or a new one; unlisted values are kept."""
         if running is None and not said.holds:
             return None
         mark = copy(running) if running else Mark(kind=kind.code)
@@ -169,7 +169,7 @@ class StoredDetails:
         return mark
 
     def log_sensitive_access(self) -> None:
-        """Log access to the stored marks and ethnicity that the preview may show as previous values."""
+        """Log access to residents' stored status tags and ethnicity, which the preview may show as old values."""
         for field, people in self._shown.items():
             authorize_sensitive_read(
                 people[:FIRST_CHANGES], field=field, purpose=PURPOSE, viewer=self._by, now=self._now
@@ -186,7 +186,7 @@ def _describe_mark(mark: Mark, kind: MarkKind) -> str:
 
 
 def assign_numbers_and_marks(news: Sequence[tuple[int, DetailChanges]]) -> tuple[dict[int, str], list[Mark]]:
-    """Attach new identity numbers and marks to their people, once these are saved and have primary keys."""
+    """Attach new identity numbers and status tags to their residents, once these have primary keys."""
     marks = []
     for key, one in news:
         for mark in one.marks:

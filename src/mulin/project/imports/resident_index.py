@@ -112,7 +112,7 @@ class ResidentIndex:
         return answer
 
     def find_foreign_numbers(self, listed: Mapping[str, Mapping[str, str]]) -> set[str]:
-        """Return the list's row numbers that must not be matched against stored ones, in the format of `PersonInRow`.
+        """Return the row numbers not to be matched to stored residents, as they seem to be from another list.
 
         `listed` holds names by community and number. One name that agrees does not show that it is the same list.
         """

@@ -185,7 +185,7 @@ class StatusColumn(NamedTuple):
 
 @dataclass
 class StatusGroup:
-    """The rows with the same status word in one column; without an `ending`, the word is unknown."""
+    """The import rows with the same status word in one column, and the ended status it means, if known."""
 
     column: StatusColumn
     word: str
@@ -234,7 +234,7 @@ def _parse_status_heading(index: int, key: str, words: StatusVocabulary) -> Stat
 def _read_status_word(
     words: StatusVocabulary, column: StatusColumn, text: str
 ) -> tuple[str, EndedStatus | None] | None:
-    """Return a cell's word to ask about, with its status if known; return None for a harmless cell."""
+    """Return a cell's status word to ask the user about, and its meaning if known; None for a harmless cell."""
     key = build_name_key(text)
     if not key or text.lower() in EMPTY_WORDS:
         return None

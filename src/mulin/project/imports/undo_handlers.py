@@ -168,7 +168,7 @@ def _remove_imported_items(rows: Sequence[Any], _by: Viewer, _now: datetime) -> 
 
 
 def _build_row_by_row_remover(act: Callable[..., object]) -> Callable[..., dict[int, str]]:
-    """Wrap a one-row action as a remover; the rows that the action refuses stay."""
+    """Wrap a one-row action as a function that undoes imported rows; rows that the action refuses stay."""
 
     def remove_each_row(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
         stay: dict[int, str] = {}

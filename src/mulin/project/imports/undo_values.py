@@ -95,7 +95,7 @@ def get_undo_period_days(now: datetime) -> int:
 
 
 def register_undo_values() -> None:
-    """Register the undo values for merging, personal data and retention."""
+    """Register the old values kept for undoing imports with person merging, personal data and retention."""
     merging.register("imports", MergeRules(stays=("imports.Changed.person",)))  # it is undone on the row it was made on
     title = gettext_lazy("名单改过的登记")
     personal_data.register(

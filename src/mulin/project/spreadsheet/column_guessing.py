@@ -29,7 +29,7 @@ class SheetHeadings:
         return [index for index in columns if not is_other_persons_column(self.names, index, field.others)]
 
     def find_column_owners(self, field: ImportField, subject: int) -> dict[int, ColumnOwner]:
-        """Map every column that may hold a personal field to whose it is, likeliest first."""
+        """Map each column that may hold a personal field to whom it seems to describe, likeliest first."""
         owners = {}
         for column in range(len(self.keys)):
             if (role := self.people.find_column_role(column, field.keys)) is not None:
@@ -49,7 +49,7 @@ class SheetHeadings:
         return owner.value, field.keys.index(key) if key in field.keys else len(field.keys)
 
     def find_personal_columns(self, field: ImportField, subject: int) -> list[int]:
-        """Return the best column for a personal field of the people in column `subject`; several if they tie."""
+        """Return the best column for a personal field of the people whom the rows are about; several if tied."""
         owners = self.find_column_owners(field, subject).items()
         ranks = {
             column: self._rank_column(field, column, one)

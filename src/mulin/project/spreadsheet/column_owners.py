@@ -48,7 +48,7 @@ def may_name_other_person(group: str) -> bool:
 
 
 def is_other_persons_column(heads: Sequence[str], column: int, others: str) -> bool:
-    """Return whether a column is about one of `others`: by a bracketed note, or as the phone after their name.
+    """Return whether a column is about somebody else: by a bracketed note, or as the phone after their name.
 
     >>> heads = ("姓名", "电话", "紧急联系人", "关系", "联系电话", "手机（子女）", "手机（本人或家属）")
     >>> [is_other_persons_column(heads, column, RELATIVES) for column in (1, 4, 5, 6)]
@@ -76,7 +76,7 @@ def _find_role_in_brackets(head: str) -> str:
 
 
 def is_subject_role(role: str) -> bool:
-    """Return whether a role in a heading, such as member or owner, can be the subject of a list."""
+    """Return whether a role in a heading, such as member or owner, can be the person a row is about."""
     return re.fullmatch(SUBJECTS, role) is not None
 
 
@@ -125,7 +125,7 @@ class NameColumns:
         return max((other for other in self.roles if other < column), default=None)
 
     def classify_column_owner(self, column: int, role: str, *, subject: int, telephone: bool = False) -> ColumnOwner:
-        """Decide whose a column is, given that the rows are about the people in column `subject`."""
+        """Decide whether a column describes the person whom the row is about or somebody else."""
         own = self.roles.get(subject, "")
         if role:
             plain = not own and role not in self.roles.values() and is_subject_role(role)

@@ -47,7 +47,7 @@ class SheetRow(NamedTuple):
 
 @dataclass(frozen=True)
 class Sheet:
-    """A sheet's column headings and data rows; `told` are notes on what was skipped or chosen in reading.
+    """A spreadsheet's column headings and data rows, with notes on what was skipped or chosen in reading.
 
     `divided`: section titles such as 第三组 stood between the rows. `totals`: the total rows set aside.
     `partial`: these are only some rows of a list. `title`: the text above the lowest heading row.

@@ -64,7 +64,7 @@ def record_helper_absence(*, helper: Helper, first_on: date, last_on: date, by: 
 
 
 def _shorten_stand_in(cover: Pair, first: date, last: date, now: datetime) -> None:
-    """Cut a stand-in's period down to the given days, or end it if no day is left."""
+    """Shorten a substitute helper's period to the given days, or end it if no day is left."""
     first, last = max(cover.first_on or first, first), min(cover.last_on or last, last)
     if first > last:
         close_pair(cover, Pair.End.COVERED, now)

@@ -42,7 +42,7 @@ class AssessmentInput:
 
 @dataclass(frozen=True)
 class HelperOffer:
-    """A helper's skills, availability and capacity, as codes."""
+    """A care helper's skills, available times and number of households, with choices stored as codes."""
 
     kind: str
     trained_until: date

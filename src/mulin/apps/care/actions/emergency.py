@@ -77,7 +77,7 @@ def review_emergency_access(*, emergency: Emergency, by: Viewer, now: datetime) 
 
 
 def find_emergency_reviewers(numbers: Iterable[str]) -> dict[str, Contact]:
-    """Return, for each care thread number, the worker who reviews emergency access and can be telephoned."""
+    """Return the worker who reviews emergency access and can be telephoned, keyed by care thread number."""
     found = {}
     for thread in Thread.objects.filter(kind=KIND, number__in=list(numbers)):
         home = find_community_of_path(thread.place_path)

@@ -70,7 +70,7 @@ def withdraw_pending_notices(rows: Iterable[Pair | Visit], now: datetime) -> Non
 
 
 def _announce_visits(visits: Iterable[Visit], by: Viewer, now: datetime, *, on: bool) -> None:
-    """Tell both sides that visits are planned or, if `on` is false, cancelled."""
+    """Tell helper and resident that visits are planned or, if `on` is false, cancelled."""
     notices = []
     for visit in visits:
         home, helper = visit.pair.person, visit.pair.helper.person
@@ -96,12 +96,12 @@ def notify_visits_called_off(visits: Iterable[Visit], now: datetime) -> None:
 
 
 def record_told_in_person(pair: Pair, by: Viewer, now: datetime) -> None:
-    """Record that a worker personally gave both sides the news about their pair."""
+    """Record that a worker personally told helper and resident the news about their pair."""
     private_notices.mark_told_by_worker([build_notice_reference(pair)], by=by, now=now)
 
 
 def notify_pairs_begun(pairs: Sequence[Pair], now: datetime) -> None:
-    """Tell both sides of each new pair who the other is."""
+    """Tell the helper and the resident of each new care pair who the other is."""
     notes = []
     with override("zh-hans"):
         for pair in pairs:
@@ -137,7 +137,7 @@ def notify_pair_ended(pair: Pair, now: datetime) -> None:
 
 
 def notify_stand_in_ended(pair: Pair, now: datetime) -> None:
-    """Tell both sides that a stand-in's period is over."""
+    """Tell the substitute helper and the resident that the substitution is over."""
     withdraw_pending_notices([pair], now)
     with override("zh-hans"):
         private_notices.queue_personal_notes(
@@ -220,7 +220,7 @@ def notify_visits_paused(pair: Pair, now: datetime) -> None:
 
 
 def notify_visits_planned(visits: Sequence[Visit], by: Viewer, now: datetime, *, rung: bool = False) -> None:
-    """Announce planned visits to both sides; with `rung` a worker just agreed them by phone, so nobody is called."""
+    """Tell helper and resident of planned visits; nobody is called if they just agreed by phone (`rung`)."""
     _announce_visits(visits, by, now, on=True)
     if rung:
         private_notices.mark_calls_as_made([build_notice_reference(visit) for visit in visits], by_ref=by.ref, now=now)

@@ -71,7 +71,7 @@ def record_help_not_needed(*, person: Person, by: Viewer, now: datetime) -> None
 
 
 def retire_helper(*, helper: Helper, by: Viewer, now: datetime) -> Run | None:
-    """Retire a helper and end the pairs at once; return the pairing run that proposes successors, or None."""
+    """Retire a helper and end the helper's pairs; return the pairing run that proposes successors, or None."""
     require_permission_at(by, CARE_PERMISSION, helper.person.place_path)
     with write_to_register(by=by, now=now):  # without pairs nothing is entered, so no thread may be opened
         row = Helper.objects.select_for_update().get(pk=helper.pk)
@@ -157,7 +157,7 @@ def _on_person_left(event: PersonLeft) -> None:
 
 
 def _on_person_stayed(event: PersonStayed) -> None:
-    """Restore the pairs that a mistaken departure ended, and their visits where the helper is still free."""
+    """Restore care pairs ended by a wrongly recorded move or death, and their visits if the helper is free."""
     # Her death closed an urgent follow-up, so nobody has seen her yet.
     closed = FollowUp.objects.filter(pair__person__uuid=event.person, result=FollowUp.Result.DIED)
     closed.update(done_at=None, done_by="", result="")

@@ -75,7 +75,7 @@ def load_proposal(run: Run) -> PairingProposal:
 
 
 def adopt_pairing_run(*, run: Run, by: Viewer, now: datetime, without: Collection[str] = ()) -> list[Pair]:
-    """Create a run's new pairs, except for the excluded households, and return them; both sides are then asked."""
+    """Create the proposed pairs of a pairing run, except for excluded households; both sides are then asked."""
     gate.require_permission(by, CARE_PERMISSION, run)
     with care_transaction(run.place_path, by=by, now=now) as acts:
         row = _close_pairing_run(run, Run.State.ADOPTED, by, now)
@@ -150,7 +150,7 @@ def answer_proposed_pair(*, pair: Pair, side: str, yes: bool, by: Viewer, now: d
 
 
 def record_pair_agreements(*, willing: Mapping[str, Collection[str]], by: Viewer, now: datetime) -> int:
-    """Record the signed consent slips of proposed pairs and return how many pairs begin.
+    """Record the signed paper agreements to proposed care pairs and return how many pairs begin.
 
     `willing` maps each pair's uuid to the sides that signed. A pair that no longer awaits an answer is
     skipped: somebody may have telephoned meanwhile.

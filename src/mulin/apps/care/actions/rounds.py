@@ -82,7 +82,7 @@ def update_visiting_round(*, round_: Round, title: str, due_on: date, handler: s
 def record_stop_outcomes(
     *, stops: Sequence[Stop], outcome: str, by: Viewer, now: datetime, day: date | None = None
 ) -> None:
-    """Record the outcome of a round's stops, today or on an earlier `day`; an empty outcome clears it."""
+    """Record the outcome for residents on a visiting round, today or on an earlier `day`; empty clears it."""
     today = to_local_date(now)
     for stop in stops:
         require_permission_at(by, CARE_PERMISSION, stop.round.place_path)
@@ -97,13 +97,13 @@ def record_stop_outcomes(
 
 
 def set_round_closed(*, round_: Round, closed: bool, by: Viewer, now: datetime) -> None:
-    """Close a round even though some stops are open, or reopen it."""
+    """Close a visiting round even though some residents are not yet reached, or reopen it."""
     require_permission_at(by, CARE_PERMISSION, round_.place_path)
     Round.objects.filter(pk=round_.pk).update(closed_at=now if closed else None)
 
 
 def delete_visiting_round(*, round_: Round, by: Viewer) -> None:
-    """Delete a round that was created by mistake; one with results can only be closed."""
+    """Delete a visiting round that was created by mistake; one with results can only be closed."""
     require_permission_at(by, CARE_PERMISSION, round_.place_path)
     require(not round_.stops.exclude(outcome="").exists(), _("已经登记过结果，不能删除。可以提前结束。"))
     Round.objects.filter(pk=round_.pk).delete()

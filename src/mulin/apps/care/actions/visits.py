@@ -67,7 +67,7 @@ def _lock_visit(visit: Visit, by: Viewer) -> Visit:
 
 
 def begin_visit(*, visit: Visit, how: str, by: Viewer, now: datetime) -> Visit:
-    """Record a helper's arrival, by the code at the door or by a worker whom the helper telephoned."""
+    """Record a helper's arrival, reported by scanning the resident's door card or by phoning a worker."""
     with transaction.atomic():
         row = _lock_visit(visit, by)
         require(row.state == State.PLANNED, _("这次走访已经开始过，或者取消了。"))

@@ -102,7 +102,7 @@ def plan_weekly_visits(*, agreed: Sequence[AgreedVisit], by: Viewer, now: dateti
 
 
 def record_visit_slips(*, slips: Sequence[VisitSlip], by: Viewer, now: datetime) -> int:
-    """Record the paper slips of visits and return how many visits they confirm.
+    """Record the paper reports (slips) of home visits and return how many visits they confirm.
 
     The visited resident confirms by signing, being neither the helper nor the typist. Without the signature
     somebody telephones the resident. A visit that already has a record is skipped; one that lapsed for want
@@ -170,7 +170,7 @@ def _copy_slip_to_visit(row: Visit, slip: VisitSlip, recorder: str, now: datetim
 
 
 def _require_no_overlapping_slips(fresh: Sequence[tuple[Visit, VisitSlip]]) -> None:
-    """Refuse slips that put a helper at two households at once, among themselves or with recorded visits."""
+    """Refuse paper visit reports that put a helper at two homes at once, counting recorded visits too."""
     spans: dict[int, list[tuple[datetime, datetime]]] = defaultdict(list)
     for row, slip in fresh:
         if row.state != State.CANCELLED:

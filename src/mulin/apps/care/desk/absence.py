@@ -70,7 +70,7 @@ def _describe_candidate(one: StandInCandidate) -> str:
 
 @declare_page_access(verb=CARE_PERMISSION, post=True)
 def choose_stand_in(request: Request, uuid: UUID) -> HttpResponse:
-    """Offer the possible stand-ins for a pair, nearest first; redirect to the stand-in's pair once one is asked."""
+    """List substitute helpers for a pair, nearest first; once one is asked, redirect to that new pair."""
     viewer, now = request.viewer, timezone.now()
     pair = gate.get_visible_or_404(
         Pair.objects.select_related("person__place", "helper__person"), viewer, "read", uuid=uuid

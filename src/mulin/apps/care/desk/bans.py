@@ -36,7 +36,7 @@ def _build_ban_action(run: Callable[[Any], object], form: type[BanForm]) -> Acti
 
 @declare_page_access(verb=CARE_PERMISSION, post=True)
 def ban_existing_pair(request: Request, uuid: UUID) -> HttpResponse:
-    """Let staff ban the two people of a pair from being paired, with a sealed reason."""
+    """Let staff ban a pair's helper and resident from being paired, with a confidential (sealed) reason."""
     viewer = request.viewer
     pair = gate.get_visible_or_404(Pair.objects.select_related("person", "helper__person"), viewer, "read", uuid=uuid)
     gate.require_permission(viewer, CARE_PERMISSION, pair)

@@ -166,7 +166,7 @@ def list_contact_requests(request: Request) -> HttpResponse:
 
 @declare_page_access(verb=CARE_PERMISSION, get=False, post=True)
 def request_contact_for_resident(request: Request, uuid: UUID, contact: UUID) -> HttpResponse:
-    """Record that a resident asked at the counter for a contact to get in touch."""
+    """Record that a resident asked at the service counter to hear from the household's contact person."""
     viewer = request.viewer
     person = gate.get_visible_or_404(Person.objects.all(), viewer, "read", uuid=uuid)
     row = queries.get_contact_or_404(contact, person, viewer)
@@ -229,7 +229,7 @@ def list_emergency_accesses(request: Request) -> HttpResponse:
 
 @declare_page_access(verb=emergency.EMERGENCY, post=True)
 def show_emergency_access(request: Request, uuid: UUID) -> HttpResponse:
-    """Show the household details that an emergency access opened for a day; a second person reviews it here."""
+    """Show the household details released for one day in an emergency, and let a second person review it."""
     viewer, now = request.viewer, timezone.now()
     row = gate.get_visible_or_404(Emergency.objects.select_related("person__place"), viewer, "read", uuid=uuid)
     parent = Link(_("紧急调阅"), reverse("care:glass"))

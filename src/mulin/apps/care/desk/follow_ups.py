@@ -36,7 +36,7 @@ Result = FollowUp.Result
 
 
 def _save_follow_up_result(request: Request, row: FollowUp, now: datetime, form: FollowUpResultForm) -> str:
-    """Save a follow-up's result and return the next URL; a hospital stay or death is saved there, with its date."""
+    """Save a follow-up's result and return the next URL, whose page saves a hospital stay or death instead."""
     result, by = form.cleaned_data["result"], request.viewer
     if result in {Result.HOSPITAL, Result.DIED}:
         return reverse("care:follow_up", args=[row.uuid], query={"do": result})

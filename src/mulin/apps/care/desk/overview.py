@@ -51,7 +51,7 @@ LISTS = {
 
 
 class OverviewRow(NamedTuple):
-    """A row of the care overview: a pair, or an unpaired resident's assessment, with the current assessment."""
+    """A row of the care overview: a pair or a resident without a helper, with the current needs assessment."""
 
     row: Any
     stands: Assessment | None

@@ -249,5 +249,5 @@ def download_pair_letters(request: Request, uuid: UUID) -> HttpResponse:
 
 @declare_page_access(verb=CARE_PERMISSION)
 def download_visit_slip(request: Request, uuid: UUID) -> HttpResponse:
-    """Return the PDF of the slip that a helper takes along on a visit."""
+    """Return the PDF of the paper report form (slip) that a helper takes along on a visit."""
     return paper.render_visit_slips(request, [_get_pair_or_404(request, uuid)])

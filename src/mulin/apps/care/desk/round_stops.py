@@ -75,7 +75,7 @@ EXPORTED, PRINTED = gettext_noop("导出走访或电话名单"), gettext_noop("�
 
 
 class StopRow(NamedTuple):
-    """A stop of a round, with who recorded it and, in a pairing round, how far the pairing has come."""
+    """A resident on a visiting round, with who recorded the outcome and, if pairing, how far that has come."""
 
     stop: Any
     noted_by: str
@@ -84,7 +84,7 @@ class StopRow(NamedTuple):
 
     @property
     def is_done(self) -> bool:
-        """Return whether this stop needs no further work."""
+        """Return whether this resident on the visiting round needs no further work."""
         return self.stop.outcome in SETTLED or (self.stop.round.kind == Round.Kind.PAIRING and self.stop.paired)
 
 
@@ -116,7 +116,7 @@ def _build_result_cell(line: StopRow) -> Cell:
 
 
 def _build_outcome_columns(request: Request, row: Round) -> list[Column]:
-    """Build a button column per outcome; a settled stop shows only an undo button, in the first column."""
+    """Build a button column per visit outcome; a finished resident's row has only an undo button, in the first."""
 
     def build_cell(outcome: str, label: Text, line: StopRow) -> Cell:
         query, is_first = request.GET.copy(), outcome == next(iter(OUTCOMES[row.kind]))
@@ -224,7 +224,7 @@ def _serve_assessment_form(request: Request, row: Round, stops: QuerySet[Stop]) 
 
 
 def _render_round_sheet(request: Request, row: Round, stops: list[Stop]) -> HttpResponse:
-    """Render a round's printable sheet; it shows no marks of residents, because it may be left lying around."""
+    """Render a visiting round's printable list, without residents' tags because it may be left lying around."""
     people, keys = [stop.person for stop in stops], ["address", *["phone"] * (row.kind == Round.Kind.CALL)]
     values = load_fact_values(people, keys, viewer=request.viewer, now=timezone.now(), purpose=PRINTED)
     context = {
@@ -240,7 +240,7 @@ def _render_round_sheet(request: Request, row: Round, stops: list[Stop]) -> Http
 
 @declare_page_access(verb=CARE_PERMISSION, post=True)
 def show_round(request: Request, uuid: UUID) -> HttpResponse:
-    """List a round's stops, open ones first."""
+    """List the residents to reach on a visiting round, unfinished ones first."""
     viewer, now = request.viewer, timezone.now()
     row = gate.get_visible_or_404(Round.objects.all(), viewer, "read", uuid=uuid)
     stops = select_stops(viewer).filter(round=row).select_related("round", "person__place")

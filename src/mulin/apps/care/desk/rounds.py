@@ -65,7 +65,7 @@ LABELS = {
 def build_create_round_action(
     kind: Round.Kind, people: Sequence[Person], viewer: Viewer, then: Callable[[], None] | None = None
 ) -> Action:
-    """Build the action that creates rounds for these people; `then` runs afterwards."""
+    """Build the page action that creates visiting rounds for these people and afterwards calls `then`."""
     now, (label, days) = timezone.now(), LABELS[kind]
     today, homes, grids = to_local_date(now), {get_community_path(one.place_path) for one in people}, GridMap()
     handlers = {viewer.ref: viewer.name} | (
@@ -95,7 +95,7 @@ def build_create_round_action(
 
 @declare_page_access(verb=CARE_PERMISSION, post=True)
 def start_round(request: Request, kind: str) -> HttpResponse:
-    """Create a round of the selected residents or, with none selected, of all who match the list's filters."""
+    """Create a visiting round of the selected residents or, with none selected, of all who match the filters."""
     if kind not in Round.Kind.values:
         raise Http404
     viewer, query = request.viewer, request.GET.copy()
@@ -147,7 +147,7 @@ def _build_state_cell(row: RoundProgress) -> Cell:
 
 @declare_page_access(verb=CARE_PERMISSION)
 def list_rounds(request: Request) -> HttpResponse:
-    """List the rounds, the latest first."""
+    """List the visiting rounds, the latest first."""
     viewer = request.viewer
     running = Q(pk__in=select_open_stops(viewer).values("round"))
 

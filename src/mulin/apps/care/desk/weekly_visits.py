@@ -129,7 +129,7 @@ def _parse_agreed_visits(data: QueryDict, viewer: Viewer) -> list[AgreedVisit]:
 
 @declare_page_access(verb=CARE_PERMISSION)
 def download_all_visit_slips(request: Request) -> HttpResponse:
-    """Return one PDF with the slips of all planned visits."""
+    """Return one PDF with the paper report forms (slips) of all planned visits."""
     viewer, now = request.viewer, timezone.now()
     rows = weekly_visits_queries.select_upcoming_visits(viewer, now)[:MAX_PRINTED]
     found = [row.pair for row in rows]
@@ -141,7 +141,7 @@ def download_all_visit_slips(request: Request) -> HttpResponse:
 
 @declare_page_access(verb=CARE_PERMISSION, post=True)
 def enter_visit_slips(request: Request) -> HttpResponse:
-    """Let staff enter a stack of visit slips; with `?late=1`, those of lapsed visits."""
+    """Let staff type in a stack of paper visit reports; with `?late=1`, those of lapsed visits."""
     viewer, now, late = request.viewer, timezone.now(), bool(request.GET.get("late"))
     awaited, lapsed = (
         weekly_visits_queries.select_visits_awaiting_slips(viewer, now),
@@ -165,7 +165,7 @@ def enter_visit_slips(request: Request) -> HttpResponse:
 
 
 def _get_slip_form_values(row: Visit, data: QueryDict) -> dict[str, Any]:
-    """Return a visit's values for the slip form: those just submitted, else the planned times."""
+    """Return the form values for typing in a paper visit report: those just submitted, else the planned times."""
     name = str(row.uuid)
     agreed = {"began": row.starts_at, "ended": row.ends_at}
     times = {what: data.get(f"{what}-{name}", f"{at.astimezone(ZONE):%H:%M}") for what, at in agreed.items()}
@@ -173,7 +173,7 @@ def _get_slip_form_values(row: Visit, data: QueryDict) -> dict[str, Any]:
 
 
 def _parse_visit_slip(row: Visit, data: QueryDict) -> VisitSlip | None:
-    """Parse the submitted slip of one visit; return None if none was entered."""
+    """Parse the typed-in paper report of one visit; return None if none was entered."""
     name = str(row.uuid)
     outcome = data.get(f"outcome-{name}", "")
     if not outcome:

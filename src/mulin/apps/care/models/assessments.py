@@ -88,7 +88,7 @@ class Helper(models.Model):
 
 
 class Ban(models.Model):
-    """A ban on pairing a helper with a resident, whoever asked for it; the reason is sealed."""
+    """A ban on pairing a helper with a resident, whoever asked for it; the reason is confidential (sealed)."""
 
     class Side(models.TextChoices):
         """The party that asked for a ban."""

@@ -9,10 +9,10 @@ from django.utils.translation import gettext_lazy as _
 
 
 class Round(models.Model):
-    """A round in one community; `handler` is its assignee's reference, or empty to leave it to the grid workers."""
+    """A visiting round in one community; `handler` names its assignee, or is empty for the grid workers."""
 
     class Kind(models.TextChoices):
-        """The work done for each resident of a round."""
+        """The kind of work that a visiting round does for each resident on its list."""
 
         VISIT = "visit", _("上门走访")
         CALL = "call", _("电话联系")
@@ -33,7 +33,7 @@ class Round(models.Model):
 
 
 class Stop(models.Model):
-    """One resident of a round with the outcome of the last attempt; open until reached or skipped."""
+    """One resident on a visiting round, with the last attempt's outcome; open until reached or skipped."""
 
     class Outcome(models.TextChoices):
         """The outcome of an attempt to reach a resident."""

@@ -36,7 +36,7 @@ def _select_contacts_covering(path: str) -> QuerySet[Contact]:
 
 
 def list_grid_contacts(grids: Iterable[Grid]) -> list[Contact]:
-    """Return the workers of grids as unsaved contacts, so that one who has left disappears at once."""
+    """Return the neighbourhood grid workers as unsaved contacts, so that one who left disappears at once."""
     today, rows = to_local_date(timezone.now()), list(grids)
     workers = get_grid_worker_names(rows, today)
     homes = Place.objects.defer("shape").in_bulk({grid.community_id for grid in rows if grid.pk in workers})
@@ -98,7 +98,7 @@ def get_contact_or_404(uuid: UUID, person: Person, viewer: Viewer) -> Contact:
 
 
 def list_grid_workers(community: Place, home: str) -> list[tuple[Contact, str, str, bool]]:
-    """Return each grid's worker, name, places and whether it contains `home`, with that grid first."""
+    """Return each neighbourhood grid's worker, name, places and whether it holds `home`, that grid first."""
     grids = {grid.uuid: grid for grid in sort_grids(Grid.objects.filter(community=community))}
     if not grids:
         return []
@@ -137,7 +137,7 @@ def list_prompt_contact_ids(now: datetime) -> set[int]:
 
 @dataclass(frozen=True)
 class ContactCoverage:
-    """A community's households, those with a contact, and those with a prompt one; None means too few to publish."""
+    """A community's household counts: all, with a contact, with one who answers promptly; None if too few."""
 
     place: Place
     doors: int
@@ -165,7 +165,7 @@ def _suppress_small_count(count: int) -> int | None:
 
 
 def compute_contact_coverage(places: Iterable[Place], now: datetime) -> list[ContactCoverage]:
-    """Return the public contact indicator per community; counts below ten households are withheld."""
+    """Return, per community, how many households have a contact who answers; counts below ten are withheld."""
     doors, swift = _load_doors_by_community(), list_prompt_contact_ids(now)
     named: dict[str, list[tuple[str, bool]]] = defaultdict(list)
     for pk, path in Contact.objects.filter(ends_on=None).values_list("pk", "place_path"):

@@ -59,7 +59,7 @@ def filter_pairs_with_findings(rows: QuerySet[Pair]) -> QuerySet[Pair]:
 
 
 def list_at_risk_reasons(pair: Pair, today: date) -> list[str | Promise]:
-    """Return the reasons why `filter_pairs_at_risk` selected a pair."""
+    """Return the reasons why a care pair's next visit is likely to be late."""
     said: list[str | Promise] = []
     if pair.helper.trained_until <= today + TRAINING_WARNING_PERIOD:
         said.append(_("帮扶人的培训快到期"))

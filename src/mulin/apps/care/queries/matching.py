@@ -30,7 +30,7 @@ ProgressCallback = Callable[[int, int], None]  # how many households are told, a
 
 @dataclass(frozen=True)
 class PairingInput:
-    """The pairing problem of one place on one day."""
+    """The input for matching helpers to households in one place on one day."""
 
     candidates: pairing.Candidates
     walk: dict[tuple[str, str], int]
@@ -160,7 +160,7 @@ def _ignore_progress(_done: int, _size: int) -> None:
 def compute_pairing_proposal(
     path: str, now: datetime, *, leaves: Helper | None = None, alive: ProgressCallback = _ignore_progress
 ) -> PairingProposal:
-    """Compute a place's provably best pairs; when a helper leaves, change other pairs only where it pays."""
+    """Compute a place's provably best pairs; when a helper leaves, change other pairs only if worthwhile."""
     known = build_pairing_input(path, now)
     problem, gone = known.candidates.problem, str(leaves.uuid) if leaves else ""
     if leaves is None:

@@ -128,7 +128,7 @@ def _compute_mean_walk_minutes(found: PairingProposal) -> list[int | None]:
 
 
 def _summarise_previous_run(run: Run) -> tuple[datetime | None, dict[int, str], int | None]:
-    """Return the time, coverage by risk and mean walk of the previous adopted full pairing run."""
+    """Return the last adopted full pairing run's time, households paired per risk level and mean walk."""
     rows = Run.objects.filter(place_path=run.place_path, state=Run.State.ADOPTED, left=None, made_at__lt=run.made_at)
     last = rows.order_by("-made_at").first()
     if last is None:

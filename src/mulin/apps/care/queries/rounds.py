@@ -13,7 +13,7 @@ DONE = Q(outcome__in=SETTLED) | Q(round__kind=Round.Kind.PAIRING, paired=True)
 
 
 def select_stops(viewer: Viewer) -> QuerySet[Stop]:
-    """Return the stops of rounds, annotated with `paired`, without unfinished ones of residents who left."""
+    """Return visiting rounds' stops (one per resident) with a `paired` flag, except unfinished ones of leavers."""
     here = Q(person__left_on=None, person__place_path__startswith=F("round__place_path"))
     pairs = Pair.objects.filter(person=OuterRef("person"), began_at__isnull=False)
     paired = Exists(pairs.filter(Q(state=Pair.State.ACTIVE) | Q(ended_at__gte=OuterRef("round__made_at"))))
@@ -22,7 +22,7 @@ def select_stops(viewer: Viewer) -> QuerySet[Stop]:
 
 
 def select_open_stops(viewer: Viewer) -> QuerySet[Stop]:
-    """Return the unfinished stops of the rounds that are still open."""
+    """Return the unfinished stops (residents to reach) of the visiting rounds that are still open."""
     return select_stops(viewer).filter(~DONE, round__closed_at=None)
 
 

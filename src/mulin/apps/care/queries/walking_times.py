@@ -50,7 +50,7 @@ def list_unmapped_buildings(buildings: Iterable[str], now: datetime) -> frozense
 
 
 def compute_walk_seconds(homes: Sequence[str], helpers: Sequence[str], now: datetime) -> NDArray[np.int64]:
-    """Return the homes-by-helpers matrix of an adult's walking seconds from each helper; -1 beyond half an hour."""
+    """Return the matrix of an adult's walking seconds to each home from each helper; -1 beyond half an hour."""
     known = load_walking_map(now)
     placed = {
         path: number

@@ -109,19 +109,19 @@ def suggest_visit_times(pairs: list[Pair], today: date) -> list[SuggestedVisit]:
 
 
 def select_visits_awaiting_slips(viewer: Viewer, now: datetime) -> QuerySet[Visit]:
-    """Return the planned visits whose time has passed and whose slips have not been entered."""
+    """Return the planned visits whose time has passed and whose paper reports have not been typed in."""
     rows = Visit.objects.filter(pair__in=select_managed_pairs(viewer), state=Visit.State.PLANNED, ends_at__lte=now)
     return rows.select_related("pair__person__place", "pair__helper__person").order_by("starts_at", "pk")
 
 
 def select_lapsed_visits(viewer: Viewer) -> QuerySet[Visit]:
-    """Return the visits that were cancelled because no slip arrived, latest first."""
+    """Return the visits that were cancelled because no paper report arrived, latest first."""
     rows = Visit.objects.filter(pair__in=select_managed_pairs(viewer), state=Visit.State.CANCELLED, lapsed=True)
     return rows.select_related("pair__person__place", "pair__helper__person").order_by("-starts_at", "pk")
 
 
 def count_pending_visits(viewer: Viewer, now: datetime) -> tuple[int, int]:
-    """Count the visits that await confirmation and those that await a slip, in one query."""
+    """Count the visits that await confirmation and those that await a paper report, in one query."""
     asked, out = (
         Count("pk", filter=Q(pk__in=rows.values("pk")))
         for rows in (select_visits_to_confirm(viewer), select_visits_awaiting_slips(viewer, now))

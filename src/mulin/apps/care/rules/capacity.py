@@ -18,7 +18,7 @@ class ReadyPair:
 def list_pairs_within_capacity(
     ready: Sequence[ReadyPair], active: Mapping[int, set[int]], capacity: Mapping[int, int]
 ) -> list[ReadyPair]:
-    """Return the ready pairs that fit their helpers' capacity, earliest first; `active` has each helper's pairs.
+    """Return the agreed pairs that fit their helpers' capacity, earliest first, given the `active` pairs.
 
     Two helpers who swap households can only begin together:
 

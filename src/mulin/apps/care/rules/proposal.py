@@ -11,7 +11,7 @@ DISPLACES_OTHERS = -1  # instead of seconds: whom she helps would need somebody 
 
 @dataclass(frozen=True)
 class ProposedPair:
-    """One household's proposed helper, with the walk, the next best helper and the extra seconds that costs.
+    """A household's proposed helper and walking time, with the next best helper and that one's extra walk.
 
     `guessed` means that one of the two buildings is not on the map, so `walk` is an estimate.
     """
@@ -58,7 +58,7 @@ class PairingProposal:
 
     @property
     def is_best(self) -> bool:
-        """Return whether it is proven that no plan has shorter real walks."""
+        """Return whether it is proven that no other pairing has shorter real walking times."""
         return self.proven and not self.guessed
 
     @property

@@ -19,7 +19,7 @@ from mulin.core.web.pages import Request
 
 
 def get_acting_side(pair: Pair, data: QueryDict, by: Viewer) -> str:
-    """Return the side of a pair that an action speaks for: the actor's own, or the one a worker chose."""
+    """Return whether an action is taken for the helper or the resident: the actor's side, or a worker's choice."""
     if by.can(CARE_PERMISSION, pair.person.place_path) and data.get("side") in {pairing.HELPER, pairing.HOME}:
         return str(data["side"])
     if by.person == str(pair.helper.person.uuid):

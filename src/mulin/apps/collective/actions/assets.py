@@ -96,7 +96,7 @@ def add_or_update_asset(*, books: Books, said: Mapping[str, Any], by: Viewer, no
 def set_asset_state(
     *, books: Books, assets: Sequence[Asset], state: str, note: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
-    """Record the state of some assets and clear their missing flag; an empty `state` keeps the old one."""
+    """Set some assets' state and clear their missing-from-import flag; an empty `state` keeps the old one."""
     with books_transaction(books, *assets, by=by, now=now, key=key) as held:
         if held.is_replay:
             return

@@ -29,7 +29,7 @@ PLACES = (PlaceKind.VILLAGE, PlaceKind.COMMUNITY, PlaceKind.HAMLET, PlaceKind.CO
 
 
 def open_books(*, place: Place, kind: str, name: str, by: Viewer, now: datetime, months: int = 3) -> Books:
-    """Open the named group's books, founding the group if needed; return existing books unchanged."""
+    """Open the named group's account books, founding the group if needed; return existing books unchanged."""
     require_permission_at(by, KEEPER_PERMISSION, place.path)
     require(kind in GROUPS and place.kind in PLACES, _("没有这一类组织。"))
     with write_to_register(by=by, now=now) as writer:
@@ -66,7 +66,7 @@ def set_posting_interval(*, books: Books, months: int, by: Viewer, now: datetime
 def record_income_and_spending(
     *, books: Books, sums: Sequence[money.MoneyLineInput], by: Viewer, now: datetime, key: str = ""
 ) -> None:
-    """Record income and spending on the books; rent and payouts are refused, as they have their own threads."""
+    """Record income and spending in the account books; refuse rent and payouts, which are recorded elsewhere."""
     with books_transaction(books, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
@@ -86,7 +86,7 @@ def reverse_money_line(*, books: Books, line: str, why: str, by: Viewer, now: da
 def create_local_rule(
     *, starts_on: date, source: str, by: Viewer, now: datetime, key: str = "", **figures: int
 ) -> None:
-    """Store dated local thresholds with their source. The row never changes, so no register entry is written."""
+    """Store dated local finance thresholds with their legal source; being immutable, they need no log entry."""
     if by.ref != SYSTEM.ref and not by.can_somewhere("rules.set"):
         raise Http404
     require(starts_on >= to_local_date(now), _("新的规定最早从今天算起。"))

@@ -104,7 +104,7 @@ def _describe_lease_overlap(asset: Asset, *both: Contract) -> str:
 
 
 def compute_rent_tracking_start(row: Contract, paid_through: date | None, today: date) -> date:
-    """Return the day from which an old contract's rent is tracked: `paid_through`, or today if unknown."""
+    """Return the day from which an old contract's rent is tracked: the day paid up to, or today if unknown."""
     if paid_through is None:
         return today
     since = rent.add_months(paid_through, -row.months - 1) if row.months else None
@@ -129,7 +129,7 @@ def _build_terms_payload(row: Contract) -> dict[str, int | str]:
 
 
 def compute_untracked_arrears(row: Contract, arrears: int, today: date) -> int:
-    """Return the part of the old books' arrears that predates the tracked periods, so none is owed twice."""
+    """Return the carried-over rent arrears that predate the tracked periods, so that none is owed twice."""
     followed = rent.compute_rent_balance(rent.list_instalments(row.terms, row.counts_from), {}, today - rent.DAY).owed
     said = _("照“已交至”算，欠租已经有 %(owed)s，比写的多。请核对；交了一部分的，欠租空着，登记以后再记一笔。")
     require(not arrears or arrears >= followed, said % {"owed": format_yuan(followed)})

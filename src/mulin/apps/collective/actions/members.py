@@ -53,7 +53,7 @@ def parse_bank_account(text: str) -> str:
 
 
 class StakeValidator:
-    """A validator of new stakes against the existing stakes, in every village, of some people or everybody.
+    """A validator of new shareholdings (stakes) against some or all people's existing ones in every village.
 
     With `before`, only stakes that began before that day count.
     """
@@ -67,7 +67,7 @@ class StakeValidator:
             self.of[row.person_id].append(row)
 
     def list_namesakes(self, books: Books, name: str) -> list[Stake]:
-        """Return the stakes held under a name in these books."""
+        """Return the shareholdings (stakes) held under a name in this collective's books."""
         if books.pk not in self._named:
             self._named[books.pk] = defaultdict(list)
             for row in books.stakes.filter(starts_on__lt=self._before).order_by("pk"):
@@ -75,7 +75,7 @@ class StakeValidator:
         return self._named[books.pk][build_name_key(name)]
 
     def list_same_member_stakes(self, books: Books, row: Stake) -> list[Stake]:
-        """Return the stakes in these books that belong to the same member as `row`.
+        """Return the shareholdings (stakes) in this collective's books that belong to the same member as `row`.
 
         Unless both are linked to residents, namesakes are told apart only by different households.
         """
@@ -88,7 +88,7 @@ class StakeValidator:
         ]
 
     def validate_new_stake(self, books: Books, row: Stake) -> None:
-        """Refuse a member's second stake in these books or another village; a hamlet's and its village's coexist."""
+        """Refuse a second shareholding in this collective or another village; hamlet plus own village is allowed."""
         require(books.has_members, NO_STAKES)
         row.books, row.place_path = books, books.place_path
         require(row.kind != Stake.Kind.KEPT or row.household, NO_HOUSEHOLD)
@@ -165,7 +165,7 @@ def _notify_member(held: BooksTransaction, row: Stake, text: str) -> None:
 
 
 def _create_successor_stake(stake: Stake, last: date, why: str, **changes: Any) -> Stake:
-    """End a stake on the day `last` and create its successor with the given changes."""
+    """End a member's shareholding (stake) on the day `last` and create its successor with the given changes."""
     same = {name: getattr(stake, name) for name in CARRIED_OVER_FIELDS}
     new = Stake.objects.create(starts_on=max(last + DAY, stake.starts_on), why=why, **same | changes)
     stake.ends_on, stake.ended, stake.ended_why = new.starts_on - DAY, law.CHANGED, why

@@ -25,7 +25,7 @@ State = Payout.State
 
 
 def hash_portions(portions: Iterable[Portion]) -> str:
-    """Return one SHA-256 hash over the stake and amount of every portion."""
+    """Return one SHA-256 hash over the shareholding and amount of every member's portion of a payout."""
     return hashlib.sha256(" ".join(f"{one.stake.uuid}:{one.fen}" for one in portions).encode()).hexdigest()
 
 
@@ -81,7 +81,7 @@ def _notify_payout_recipients(held: BooksTransaction, row: Payout, text: str, ne
 
 
 def allocate_portions(held: BooksTransaction, row: Payout) -> bool:
-    """Create the portions of an approved plan; return False if no member has shares. The caller saves it."""
+    """Divide an approved payout among members; return False if none has shares. The caller saves the payout."""
     decided = row.decided_on or held.today
     stakes = list(queries.filter_stakes_held_on(held.books.stakes.filter(shares__gt=0), decided).order_by("pk"))
     if all(stake.kind == Stake.Kind.COLLECTIVE for stake in stakes):
@@ -100,7 +100,7 @@ def allocate_portions(held: BooksTransaction, row: Payout) -> bool:
 
 
 def stop_revoked_payout(held: BooksTransaction, row: Payout) -> None:
-    """Stop further payment of a plan whose resolution was revoked. The caller saves the plan."""
+    """Stop further payment of a payout whose resolution was revoked. The caller saves the payout."""
     if row.paid:
         row.state = State.PAID
         return

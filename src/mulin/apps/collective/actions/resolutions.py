@@ -97,7 +97,7 @@ def _format_meeting_material(row: Draft, today: date) -> str:
 
 
 def propose_to_meeting(*, row: Draft, procedure: str, by: Viewer, now: datetime, key: str = "") -> Meeting:
-    """Put a draft on the agenda of the next meeting of a type and publish its reading material."""
+    """Put a draft contract, amendment or payout on the next meeting's agenda and publish its reading material."""
     with books_transaction(row.books, row, by=by, now=now, key=key) as held:
         if held.is_replay:
             return Meeting.objects.get(thread__number=held.earlier_result)
@@ -138,7 +138,7 @@ def _may_meeting_decide_draft(meeting: Meeting, row: Draft) -> bool:
 
 
 def _find_binding_obstacle(row: Draft, event: ResolutionTookEffect) -> str:
-    """Return why a resolution does not bind a draft, as a key of `entry_text.UNDECIDED`, or "" if it does."""
+    """Return the code of the reason why a meeting's resolution does not approve a draft, or "" if it does."""
     meeting = Meeting.objects.get(thread__number=event.meeting)
     if not motions.matches_draft_motion(row, event.text):
         return "motion"
@@ -151,7 +151,7 @@ def _find_binding_obstacle(row: Draft, event: ResolutionTookEffect) -> str:
 
 
 def _apply_resolution_to_draft(held: BooksTransaction, row: Draft, event: ResolutionTookEffect) -> str:
-    """Apply a resolution to a draft; return the key of the obstacle if that is impossible, else ""."""
+    """Approve a draft contract, amendment or payout by resolution; return a reason code if impossible, else ""."""
     if isinstance(row, Amendment):
         with catch_refusal() as tried:
             amendments.validate_amendment(row)
@@ -169,7 +169,7 @@ def _apply_resolution_to_draft(held: BooksTransaction, row: Draft, event: Resolu
 
 
 def on_resolution_took_effect(event: ResolutionTookEffect) -> None:
-    """Approve a draft whose exact motion its owners passed; any other resolution about it is only noted."""
+    """Approve a draft if the assets' owners passed its exact motion; only note any other resolution about it."""
     for number in event.matters:
         row = motions.find_undecided_draft(number)
         if row is None or row.thread.opened_at > event.passed_at:

@@ -41,7 +41,7 @@ def cancel_contract_before_start(
 
 
 def set_old_arrears(*, contract: Contract, fen: int, why: str, by: Viewer, now: datetime, key: str = "") -> None:
-    """Set a contract's arrears from the old books. After a week, lowering them needs a remission."""
+    """Set a contract's rent arrears from earlier accounts; after a week, lowering them needs a rent waiver."""
     row = contract
     with books_transaction(row.books, row, by=by, now=now, key=key) as held:
         if held.is_replay:

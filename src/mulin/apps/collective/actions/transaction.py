@@ -33,11 +33,11 @@ class BooksTransaction(ActionTransaction):
         return to_local_date(self.writer.now)
 
     def open_thread(self, kind: str, title: str, state: str) -> Thread:
-        """Open a public thread held by the group."""
+        """Open a public register thread (a numbered log) that belongs to the group whose books these are."""
         return self.open_threads(kind, [(title, state)])[0]
 
     def open_threads(self, kind: str, faces: Iterable[tuple[str, str]]) -> list[Thread]:
-        """Open one public thread of the group for each (title, state) pair."""
+        """Open one public register thread (a numbered log) of the group for each (title, state) pair."""
         group = self.books.group
         alike = {"kind": kind, "place_path": group.place_path, "holder": group.name, "holder_ref": str(group.uuid)}
         threads = [Thread(title=title[:200], state=state, public=True, **alike) for title, state in faces]

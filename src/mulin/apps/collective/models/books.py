@@ -37,7 +37,7 @@ CONTRACT_AND_PAYOUT_KINDS = frozenset({RENT, REFUND, SHARED, RETURNED})  # these
 
 
 class Entered(models.Model):
-    """An abstract row whose `FACTS` fields are hashed into the register on every change.
+    """An abstract row whose essential fields (`FACTS`) are hashed into the register on every change.
 
     `OPTIONAL` fields count only when set, so that rows from releases without them keep their hashes.
     """
@@ -51,7 +51,7 @@ class Entered(models.Model):
         abstract = True
 
     def compute_digest(self) -> str:
-        """Return the SHA-256 hash of the row's `FACTS` fields and of the `OPTIONAL` fields that are set."""
+        """Return the SHA-256 hash of the row's essential fields (`FACTS`) and of any optional ones that are set."""
         facts = [str(getattr(self, name)) for name in ("uuid", *self.FACTS.split())]
         facts += [f"{name}={value}" for name in self.OPTIONAL.split() if (value := getattr(self, name))]
         return hashlib.sha256(canon.encode_json_unchecked(facts).encode()).hexdigest()
@@ -71,7 +71,7 @@ class Books(Entered):
 
     @property
     def has_members(self) -> bool:
-        """Return whether the group is a collective with members; an estate's owners hold no stakes."""
+        """Return whether the group is a collective with shareholding members, unlike a housing estate's owners."""
         return self.group.kind == GroupKind.COLLECTIVE
 
 
@@ -135,7 +135,7 @@ class Decided(Entered):
 
 
 class Statement(Entered):
-    """A statement for public posting, frozen as canonical JSON. `upto` is the last money line's key."""
+    """An account or member statement frozen as JSON for public posting; `upto` is its last money line's key."""
 
     FACTS = "books_id kind first last content upto posted_on where objections_on"
 

@@ -113,7 +113,7 @@ class Contract(Decided):
 
 
 class Amendment(Decided):
-    """A change to a lease: a remission or new yearly rent of `fen` from the due date `first`, or a new end.
+    """A change to a lease: a rent waiver or new yearly rent (`fen`) from the due date `first`, or a new end.
 
     Its entries are on the contract's thread. `was` is the agreed end date before it took effect.
     """

@@ -46,7 +46,7 @@ class Stake(Entered):
 
     @property
     def predates_books(self) -> bool:
-        """Return whether the stake is older than the books, so that `starts_on` is only its latest possible start."""
+        """Return whether the shareholding is older than the books, so that it may have begun before `starts_on`."""
         return self.starts_on == self.books.opened_on
 
 
@@ -109,7 +109,7 @@ class Payout(Decided):
 
 
 class Portion(models.Model):
-    """One stake's part of a payout. `unpaid` marks a portion that was left out of a payment or came back."""
+    """One shareholding's part of a payout; `unpaid` marks a part that was left out of a payment or came back."""
 
     payout = models.ForeignKey(Payout, on_delete=models.PROTECT, related_name="portions")
     stake = models.ForeignKey(Stake, on_delete=models.PROTECT, related_name="portions")

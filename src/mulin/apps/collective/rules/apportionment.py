@@ -20,6 +20,6 @@ def apportion_by_stakes(fen: int, stakes: Sequence[int]) -> list[int]:
 
 
 def count_leftover_fen(fen: int, stakes: Sequence[int]) -> int:
-    """Return the number of stakes that get one fen more than their rounded-down part."""
+    """Return how many shareholders get one fen (cent) more than their rounded-down part of a payout."""
     whole = sum(stakes)
     return fen - sum(fen * stake // whole for stake in stakes)

@@ -126,7 +126,7 @@ def _generate_instalments(terms: RentTerms, months: int, since: date) -> Iterato
 
 
 def list_instalments(terms: RentTerms, since: date | None = None) -> Iterator[Instalment]:
-    """Return the rent instalments from `since` on. A year's add up to its rent; a short last one is prorated.
+    """Return the rent instalments from `since` on; they sum to each year's rent, a short last one prorated.
 
     >>> terms = RentTerms(date(2026, 1, 1), date(2027, 2, 14), 100_001, months=6, rise=1000)
     >>> [due.fen for due in list_instalments(terms)]
@@ -142,7 +142,7 @@ def list_instalments(terms: RentTerms, since: date | None = None) -> Iterator[In
 
 
 def apply_remissions(listed: Iterable[Instalment], terms: RentTerms) -> Iterator[Instalment]:
-    """Yield instalments less remissions; each remission starts at its first date and carries over."""
+    """Yield rent instalments less waivers; each waiver starts at its first date and any rest carries over."""
     waiting, left = [one for one in terms.adjustments if one.kind == REMISSION], 0
     for due in listed:
         left += sum(one.fen for one in waiting if one.first <= due.day)

@@ -54,7 +54,7 @@ def _build_books_list_actions(request: Request, rule: LocalRule) -> dict[str, Ac
 
 
 def build_books_listing(request: Request, rule: LocalRule) -> Listing:
-    """Build the staff list of books. Overdue rent is counted only where the viewer keeps the books."""
+    """Build the staff list of account books; overdue rent is counted only where the viewer is bookkeeper."""
     by, today = request.viewer, timezone.localdate()
     rows = gate.filter_visible(Books.objects.select_related("thread", "group"), by, "list").annotate(
         running=Count("contracts", filter=Q(contracts__state=Contract.State.SIGNED, contracts__ends_on__gte=today)),

@@ -77,7 +77,7 @@ def _build_initial_from_asset(books: Books, uuid: str) -> dict[str, Any]:
 
 
 def build_books_actions(request: Request, books: Books) -> dict[str, Action]:
-    """Return all actions on a group's books by name; each list page offers a subset."""
+    """Return all page actions on a group's account books by name; each list page offers a subset."""
     asked, build = request.GET, partial(desk_components.build_form_action, request)
     of_money, of_assets = _("收支和公示"), _("资产和合同")
     lacking = books.assets.exclude(missing_on=None) if asked.get("missing") else books.assets.all()
@@ -206,7 +206,7 @@ def _build_books_context(books: Books) -> dict[str, Any]:
 
 @declare_page_access(verb=KEEPER_PERMISSION, post=True)
 def show_books_desk(request: Request, number: str) -> HttpResponse:
-    """Show the open work in a group's books, or the action named by `?do=`."""
+    """Show the pending tasks in a group's account books, or the action named by `?do=`."""
     books = desk_components.get_managed_books_or_404(request, number)
     # A statement that was made again before it hung is superseded by the later one.
     latest = books.statements.select_related("thread").defer("content").order_by("-pk")

@@ -142,18 +142,18 @@ def build_propose_action(request: Request, row: motions.Draft | None, intro: str
 
 
 def build_section_link(books: Books, name: str) -> Link:
-    """Return the link to one tab of a group's books."""
+    """Return the link to one tab of a group's account books."""
     return Link(SECTIONS[name], reverse(f"collective:{name}", args=[books.thread.number]))
 
 
 def list_books_tabs(books: Books, current: str) -> list[tuple[Text, str, bool]]:
-    """Return the tabs of a group's books. An estate has no members or payouts tab."""
+    """Return the tabs of a group's account books; a housing estate has no members or payouts tab."""
     names = [name for name in SECTIONS if books.has_members or name not in {"members", "payouts"}]
     return [(SECTIONS[name], build_section_link(books, name).href, name == current) for name in names]
 
 
 def build_books_timeline(thread: Thread, limit: int | None = None) -> list[TimelineItem]:
-    """Return the timeline of books, a contract, a payout or a statement."""
+    """Return the timeline of a group's account books, a contract, a payout or a statement."""
     return build_register_timeline(thread, ENTRIES, describe=entry_text.describe_collective_entry, limit=limit)
 
 

@@ -31,7 +31,7 @@ def _get_payout_or_404(request: Request, number: str) -> Payout:
 
 
 def _load_portions_for_export(request: Request, row: Payout) -> tuple[list[Portion], Disclosure]:
-    """Return all of a payout's portions and the `Disclosure` of exporting them; bookkeeper only."""
+    """Return all members' portions of a payout and the access-log record for exporting them; bookkeeper only."""
     gate.require_permission(request.viewer, "keep", row)
     found = gate.filter_visible(row.portions.select_related("stake__person__place"), request.viewer, "export")
     if not (portions := list(found.order_by("stake"))):

@@ -100,7 +100,7 @@ def found_association(
     members: Sequence[Person] = (),
     key: str = "",
 ) -> Association:
-    """Create an association as an idea, with a number and a public page at once so that others can join."""
+    """Create an association in the state "idea", with a number and public page at once so that others can join."""
     require_permission_at(by, RUN, place.path)
     associations.require_resident_founders(founders, about.name)
     with write_to_register(by=by, now=now) as writer:
@@ -231,7 +231,7 @@ def _notify_officers(row: Association, text: str, by: Viewer, now: datetime) -> 
 
 
 def request_association_filing(*, number: str, by: Viewer, now: datetime) -> None:
-    """Ask the sub-district to file an association.
+    """Ask the sub-district to put an association on its official record (filing).
 
     Only the number of members is checked now; the sub-district checks the documents.
     """
@@ -250,7 +250,7 @@ def request_association_filing(*, number: str, by: Viewer, now: datetime) -> Non
 
 
 def return_filing_request(*, number: str, why: str, by: Viewer, now: datetime) -> None:
-    """Return an association's filing request with a reason, and notify the officers."""
+    """Send back an association's request for official filing, with a reason, and notify its officers."""
     require(why.strip(), _("请写明原因。"))
     with write_to_register(by=by, now=now) as writer:
         row = lock_association(number, by, FILE)

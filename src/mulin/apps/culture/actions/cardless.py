@@ -99,7 +99,7 @@ def _is_below_unchecked_limit(held: ActivityTransaction, shift: Occasion | None)
 
 
 def admit_pending_sign_ups(held: ActivityTransaction, shift: Occasion | None) -> None:
-    """Activate a list's earliest pending sign-ups, up to the limit on unchecked sign-ups."""
+    """Activate a list's earliest pending sign-ups, up to the limit on those with an unverified identity."""
     rows = cardless_review.list_unchecked_sign_ups(held.writer.now).filter(
         activity=held.activity, occasion=shift, state=State.PENDING
     )
@@ -123,7 +123,7 @@ def _require_sign_up_open(held: ActivityTransaction, shift: Occasion | None) -> 
 def sign_up_without_card(
     *, number: str, name: str, door: str, phone: str, by: Viewer, now: datetime, order: int | None = None, key: str = ""
 ) -> SignUpReceipt:
-    """Sign up one person without a card for an activity, or with `order` for one shift; return the receipt.
+    """Sign up a person who has no neighbour card for an activity or one shift (`order`); return the receipt.
 
     Beyond the limit on unchecked sign-ups, the sign-up is pending until a worker checks it.
     """

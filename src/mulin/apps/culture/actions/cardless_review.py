@@ -41,7 +41,7 @@ def _close_sign_up(held: ActivityTransaction, row: SignUp, state: str) -> None:
 
 
 def _find_known_guest(guest: Person) -> Person:
-    """Return the checked guest with the same name and telephone, or else `guest`.
+    """Return the verified guest with the same name and telephone, or else the guest passed in.
 
     Reusing that record carries lost draws over and lists the person only once.
     """
@@ -88,7 +88,7 @@ def _confirm_sign_up(held: ActivityTransaction, row: SignUp, guest: Person, resi
 
 
 def resolve_unchecked_sign_ups(*, number: str, answers: Mapping[UUID, CheckDecision], by: Viewer, now: datetime) -> int:
-    """Confirm or decline unchecked sign-ups, oldest first; return how many were still unchecked.
+    """Confirm or decline sign-ups of unverified identity, oldest first; return how many were still unverified.
 
     A person who signed up in time and is confirmed on the closing day still joins the draw.
     """

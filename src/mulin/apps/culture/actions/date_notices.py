@@ -35,7 +35,7 @@ STYLE = DateWordingStyle(
 
 
 def get_occasion_slot(row: Occasion) -> Slot | None:
-    """Return an occasion's time and place, or None if the occasion is cancelled."""
+    """Return the time and location of an activity's date (occasion), or None if it is cancelled."""
     return None if row.cancelled else Slot(row.starts_at, row.ends_at, f"{row.room.name if row.room else ''}{row.spot}")
 
 
@@ -81,7 +81,7 @@ def _list_closed_rooms(activity: Activity) -> tuple[str, ...]:
 
 
 def notify_date_changes(held: ActivityTransaction, changed: Sequence[tuple[Occasion, Slot | None]]) -> None:
-    """Notify everybody concerned about saved occasions, each given with its previous time and place."""
+    """Notify everybody concerned about changed activity dates, each given with its previous time and place."""
     activity = held.activity
     link = reverse("culture:activity", args=[activity.number])
     subject = AppointmentSubject(

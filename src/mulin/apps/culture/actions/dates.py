@@ -43,7 +43,7 @@ PLANNING_HORIZON = timedelta(days=550)
 
 @dataclass(frozen=True)
 class OccasionPlan:
-    """A requested occasion: start, end, location and the number of helpers wanted."""
+    """A requested date (occasion) of an activity: start, end, location and the number of helpers wanted."""
 
     starts: datetime
     ends: datetime
@@ -53,7 +53,7 @@ class OccasionPlan:
 
 
 def serialize_occasion(row: Occasion) -> list[Any]:
-    """Return an occasion's number, start, end and room for a register entry."""
+    """Return the number, start, end and room of an activity's date (occasion) for a register entry."""
     return [
         row.order,
         format_chain_timestamp(row.starts_at),
@@ -108,7 +108,7 @@ def _require_rooms_free(activity: Activity, when: Sequence[OccasionPlan], others
 
 
 def create_occasions(held: ActivityTransaction, when: Sequence[OccasionPlan], *, first: int) -> list[list[Any]]:
-    """Validate and create occasions; return their data for the register entry."""
+    """Validate and create an activity's dates (occasions); return their data for the register entry."""
     activity, now = held.activity, held.writer.now
     require(first + len(when) - 1 <= MAX_OCCASIONS, _("一个活动最多排 %(n)s 场，请另开一期。") % {"n": MAX_OCCASIONS})
     for one in when:
@@ -217,7 +217,7 @@ def _apply_occasion_move(held: ActivityTransaction, row: Occasion, to: OccasionP
 def move_occasion(
     *, number: str, order: int, to: OccasionPlan, why: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
-    """Change an occasion's time, place or number of helpers; a cancelled occasion is reinstated."""
+    """Change the time, place or number of helpers of an activity's date; a cancelled date is reinstated."""
     with activity_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
             _apply_occasion_move(held, held.get_occasion(order), to, why)
@@ -245,7 +245,7 @@ def _cancel_occasions_and_notify(held: ActivityTransaction, rows: Sequence[Occas
 
 
 def cancel_occasion(*, number: str, order: int, why: str, by: Viewer, now: datetime, key: str = "") -> None:
-    """Cancel one occasion, whether in the future or in the past."""
+    """Cancel one date (occasion) of an activity, whether in the future or in the past."""
     with activity_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay and not (row := held.get_occasion(order)).cancelled:
             _cancel_occasions_and_notify(held, [row], why)

@@ -231,7 +231,7 @@ def list_recording_names(*, published: bool) -> set[str]:
 
 
 def withdraw_unpublished_recordings() -> None:
-    """Remove from the proxy every recording that no published lesson uses."""
+    """Remove from the web proxy's folder every recording that no published lesson uses."""
     recording_storage.prune_proxy_folder(list_recording_names(published=True))
 
 

@@ -37,7 +37,7 @@ class ActivityTransaction(ActionTransaction):
         return policies.may_run_activity(self.writer.by, self.activity, to_local_date(self.writer.now))
 
     def get_occasion(self, order: int) -> Occasion:
-        """Return the activity's occasion with this number, or raise 404."""
+        """Return the activity's date (occasion) with this number, or raise 404."""
         found = next(iter(self.activity.occasions.filter(order=order)), None)
         if found is None:
             raise Http404

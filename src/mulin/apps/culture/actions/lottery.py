@@ -87,7 +87,7 @@ def _draw_places(held: ActivityTransaction, day: Day) -> None:
 
 
 def advance_lottery(held: ActivityTransaction) -> None:
-    """Run an activity's due lottery steps as the system user: close the list, draw places, make offers."""
+    """Run an activity's due lottery steps as the system user: close sign-up, draw seats, offer free ones."""
     activity, now = held.activity, held.writer.now
     if activity.places is None:
         return
@@ -111,14 +111,14 @@ def advance_lottery(held: ActivityTransaction) -> None:
 
 
 def advance_due_lotteries(*, now: datetime) -> None:
-    """Close, draw and offer places for every activity that is due; the periodic tick calls this."""
+    """Close sign-up, draw lots and offer free seats for every activity that is due; run by the scheduler."""
     for number in list(Activity.objects.filter(look_at__lte=now).values_list("thread__number", flat=True)):
         with activity_transaction(number, by=SYSTEM, now=now) as held:
             advance_lottery(held)
 
 
 def change_place_counts(*, number: str, places: int, kept: int, by: Viewer, now: datetime, key: str = "") -> None:
-    """Change an activity's total and reserved places; after sign-up closes, public places may only increase."""
+    """Change an activity's total and reserved seats; after sign-up closes, public seats may only increase."""
     with activity_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
@@ -140,7 +140,7 @@ def change_place_counts(*, number: str, places: int, kept: int, by: Viewer, now:
 
 
 def record_draw_posted(*, number: str, by: Viewer, now: datetime, key: str = "") -> None:
-    """Record that the result of the draw has been posted on the notice board."""
+    """Record that the result of an activity's seat lottery has been posted on the notice board."""
     with activity_transaction(number, by=by, now=now, key=key) as held:
         activity = held.activity
         require(activity.stage == Stage.DRAWN, _("还没有抽签。"))

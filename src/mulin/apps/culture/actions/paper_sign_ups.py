@@ -33,7 +33,7 @@ def compute_signed_at(held: ActivityTransaction, occasion: Occasion, day: date) 
 
 
 def can_add_paper_to_draw(activity: Activity, viewer: Viewer, now: datetime) -> bool:
-    """Return whether paper sign-ups that the viewer enters now still join the draw.
+    """Return whether paper sign-ups that the viewer enters now still join the lottery for seats.
 
     They do until the end of the closing day, whose daily code decides the draw.
     """
@@ -42,7 +42,7 @@ def can_add_paper_to_draw(activity: Activity, viewer: Viewer, now: datetime) -> 
 
 
 def add_sign_ups_to_draw(held: ActivityTransaction, codes: Collection[str]) -> None:
-    """Add new parties to a closed sign-up list before its draw.
+    """Add new sign-ups, alone or in groups, to a closed sign-up list before its lottery is drawn.
 
     The list's new hash enters the register while the day's code is still unknown.
     """

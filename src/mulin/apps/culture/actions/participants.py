@@ -33,7 +33,7 @@ def get_or_create_participant(who: Participant, place_path: str, now: datetime) 
 
 
 def resolve_companion(who: Participant, first: Person, now: datetime) -> tuple[Person, str]:
-    """Return the record of a person who comes with `first`, and the name if only a name was given.
+    """Return the person record of a companion in a sign-up, and the name if only a name was given.
 
     A name that fits one resident of their community means that resident. Any other name creates a guest,
     and if several residents share it a worker is asked. The neighbour who typed the name learns nothing

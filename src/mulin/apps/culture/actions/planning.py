@@ -77,7 +77,7 @@ class ActivityDescription:
 
 @dataclass(frozen=True)
 class PlaceSettings:
-    """The settings for allotting an activity's places; omitted values follow from the room and first day."""
+    """The settings for allotting an activity's seats; omitted values follow from the room and first day."""
 
     places: int | None = None
     kept: int = 0

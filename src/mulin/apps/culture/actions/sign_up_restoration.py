@@ -88,7 +88,7 @@ def _restore_shift(held: ActivityTransaction, row: SignUp) -> str:
 
 
 def _list_new_offers(activity: Activity, offered: Collection[int]) -> list[list[SignUp]]:
-    """Return the parties that were offered a place in the meantime, the last in line first."""
+    """Return the sign-up groups offered a seat since a sign-up was cancelled, the last in line first."""
     rows = activity.sign_ups.filter(state=State.OFFERED).exclude(pk__in=offered).select_related("person")
     return sign_up_lists.group_into_parties(rows.order_by(F("rank").desc(nulls_first=True), "-pk"))
 
@@ -111,7 +111,7 @@ def _withdraw_mistaken_offer(held: ActivityTransaction, party: list[SignUp], sin
 
 
 def _try_to_free_place(held: ActivityTransaction, since: datetime, offered: Collection[int]) -> bool:
-    """Return whether a place is free, withdrawing unaccepted offers if that frees one."""
+    """Return whether an activity has a free seat, withdrawing unaccepted offers if that frees one."""
     free, going = sign_up_lists.count_free_places(held.activity), []
     for party in _list_new_offers(held.activity, offered):
         if free < 1:

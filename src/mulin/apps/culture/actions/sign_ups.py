@@ -101,7 +101,7 @@ class _SignUpRoster:
         return not person.guest and not person.left_on and False in self.names.get(person.name_key, ())
 
     def add_party(self, party: Sequence[SignUp], *, namesake: bool = False) -> str:
-        """Add a party to the list and return its code, refusing duplicates.
+        """Add people who sign up together (a party) to the list and return their code, refusing duplicates.
 
         Two residents of one name are two people; a guest may be anybody of that name.
         """
@@ -118,7 +118,7 @@ class _SignUpRoster:
 
 
 def _choose_party_state(held: ActivityTransaction, size: int, taken: int, *, kept: bool) -> str:
-    """Return the sign-up state of a new party of `size` people, with `taken` people already on the list."""
+    """Return the sign-up state of `size` people who sign up together, with `taken` already on the list."""
     activity, said = held.activity, {"size": size}
     seats = (
         held.list_upcoming_occasions().aggregate(seats=Min("room__capacity"))["seats"]
@@ -169,7 +169,7 @@ def sign_up_parties(
     on_paper: bool = False,
     key: str = "",
 ) -> list[str]:
-    """Sign up parties for an activity and return their codes.
+    """Sign up several parties (people who come together) for an activity and return their sign-up codes.
 
     The first person of a party speaks for it, and that person's lottery tickets count. A party that comes
     after the list was closed gets a free place or waits behind all who were in the draw.
@@ -287,7 +287,7 @@ def _list_party_or_404(held: ActivityTransaction, code: str) -> list[SignUp]:
 
 
 def accept_offered_place(*, number: str, code: str, by: Viewer, now: datetime, key: str = "") -> None:
-    """Accept a place that was offered from the waiting list."""
+    """Accept a seat in an activity that was offered from the waiting list."""
     with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
         lottery.advance_lottery(held)
         rows = _list_party_or_404(held, code)

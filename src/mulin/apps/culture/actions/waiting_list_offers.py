@@ -35,7 +35,7 @@ def format_sign_up_reference(row: SignUp) -> str:
 
 
 def find_last_start(activity: Activity) -> datetime | None:
-    """Return when an activity's last date begins, after which a place is of no use."""
+    """Return when an activity's last date begins, after which a seat is of no use."""
     last: datetime | None = activity.occasions.filter(cancelled=False).aggregate(at=Max("starts_at"))["at"]
     return last
 
@@ -70,7 +70,7 @@ def _notify_of_offer(held: ActivityTransaction, rows: Sequence[SignUp], until: d
 
 
 def _list_open_offers() -> list[SignUp]:
-    """Return the rows of every open offer, each with the `last_start` of its activity."""
+    """Return every sign-up with an open offer of a seat, each with the start of its activity's last date."""
     dates = Occasion.objects.filter(activity=OuterRef("activity"), cancelled=False).order_by("-starts_at")
     rows = SignUp.objects.filter(state=State.OFFERED).annotate(last_start=Subquery(dates.values("starts_at")[:1]))
     return list(rows.select_related("activity").order_by("pk"))
@@ -104,7 +104,7 @@ def _start_answer_period(message: Notification, now: datetime) -> None:
 
 
 def record_offer_notified(*, number: str, code: str, by: Viewer, now: datetime, key: str = "") -> None:
-    """Record that an organiser told a party of its offer, which starts the time to answer."""
+    """Record that an organiser told waiting people of the seats offered, which starts their time to answer."""
     with activity_transaction(number, by=by, now=now, key=key) as held:
         party = list(held.activity.sign_ups.filter(code=code, state=State.OFFERED, untold=True))
         if party:
@@ -117,7 +117,7 @@ def record_offer_notified(*, number: str, code: str, by: Viewer, now: datetime, 
 
 
 def withdraw_all_offers(held: ActivityTransaction) -> None:
-    """Withdraw every open offer of an activity that no longer takes place.
+    """Withdraw every open offer of a seat in an activity that no longer takes place.
 
     The people keep their turn in case the activity is reinstated.
     """
@@ -133,7 +133,7 @@ def _withdraw_offers(rows: Sequence[SignUp], now: datetime) -> None:
 def _expire_or_renew_offer(
     held: ActivityTransaction, party: list[SignUp], latest: datetime, if_told_now: datetime
 ) -> None:
-    """Let an open offer lapse, or renew its deadline if the party is not yet told or the dates changed."""
+    """Let an offer of a seat lapse, or renew its deadline if the people are not yet told or the dates changed."""
     now, head, until = held.writer.now, _find_party_contact(party), party[0].offer_until or latest
     if party[0].untold:
         if latest <= now:
@@ -157,7 +157,7 @@ def _expire_or_renew_offer(
 
 
 def _compute_reserved_release_time(held: ActivityTransaction) -> datetime:
-    """Return when unused reserved places go to the waiting list: noon on the working day before the start."""
+    """Return when unused reserved seats go to the waiting list: noon on the working day before the start."""
     activity = held.activity
     first: datetime = activity.occasions.filter(cancelled=False).aggregate(at=Min("starts_at"))["at"]
     noon = start_of_day(OpenDays().calendar.subtract_working_days(to_local_date(first), 1)) + NOON
@@ -170,7 +170,7 @@ def _compute_reserved_release_time(held: ActivityTransaction) -> datetime:
 
 
 def _offer_free_places(held: ActivityTransaction, until: datetime) -> datetime | None:
-    """Offer free places to the next parties that fit; return when reserved places will be released."""
+    """Offer free seats to the next waiting groups that fit; return when reserved seats will be released."""
     activity = held.activity
     waiting = activity.sign_ups.filter(state=State.WAITING).select_related("person")
     parties = sign_up_lists.group_into_parties(waiting.order_by(F("rank").asc(nulls_last=True), "pk"))
@@ -197,7 +197,7 @@ def _offer_free_places(held: ActivityTransaction, until: datetime) -> datetime |
 
 
 def advance_waiting_list(held: ActivityTransaction) -> datetime | None:
-    """End expired offers and make new ones; return when the activity next needs processing."""
+    """End expired offers of seats and make new ones; return when the activity next needs processing."""
     activity, now = held.activity, held.writer.now
     offered = activity.sign_ups.filter(state=State.OFFERED)
     if not activity.sign_ups.filter(state__in=(State.OFFERED, State.WAITING)).exists():
@@ -216,5 +216,5 @@ def advance_waiting_list(held: ActivityTransaction) -> datetime | None:
 
 
 def register_offer_notifications() -> None:
-    """Register the offer notification, which is reworded on delivery and starts the time to answer."""
+    """Register the notification of an offered seat, which is reworded on delivery and starts the answer time."""
     kinds.register(kinds.NotificationKind(KIND, reword=_reword_offer_messages, on_told=_start_answer_period))

@@ -88,7 +88,7 @@ class ActivityDesk:
         return [Link(_("粘贴接龙"), url, "clipboard-list")] if self.request.viewer.can_somewhere(RUN_PERMISSION) else []
 
     def list_sign_up_check_links(self) -> list[Link]:
-        """Return the link to the check of cardless sign-ups, if any are waiting and the viewer may check."""
+        """Return the link for verifying sign-ups made without a neighbour card, if any wait and the viewer may."""
         row = self.file.row
         if (
             may_check_sign_ups(self.request.viewer, row.place_path)

@@ -26,7 +26,7 @@ MOST_ROWS = 100
 
 @declare_page_access(verb=RUN_PERMISSION, post=True)
 def check_sign_ups(request: Request, number: str) -> HttpResponse:
-    """List the unchecked sign-ups of an activity and its shifts, each with the residents it may match."""
+    """List an activity's and its shifts' unverified sign-ups, each with the residents it may match."""
     viewer, now = request.viewer, timezone.now()
     row = activities.get_activity_or_404(number, viewer, now, "run").row
     if not cardless_review.may_check_sign_ups(viewer, row.place_path):

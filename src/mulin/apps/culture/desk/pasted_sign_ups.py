@@ -51,7 +51,7 @@ class SignUpTarget:
         return [SignUpListMember(row.person, row.who, row.line_key, row.state in ACTIVE) for row in rows]
 
     def add_party(self, party: Sequence[Person | GuestDetails], line_key: str, options: Mapping[str, Any]) -> None:  # noqa: ARG002
-        """Sign up a pasted party; the preview has already asked about people of the same name."""
+        """Sign up the people on one pasted line; the preview has already asked about people of the same name."""
         if self.occasion:
             codes = sign_ups.sign_up_helpers(order=self.occasion.order, people=party, **self._build_action_arguments())
         else:

@@ -126,7 +126,7 @@ def _build_export(viewer: Viewer) -> Export | None:
 
 
 def _build_columns(desk: ActivityDesk, own: Column) -> list[Column]:
-    """Build the columns shared by the attendee and helper lists; `own` is the draw rank or the shift."""
+    """Build the columns shared by the attendee and helper lists, plus `own`: the lottery rank or the shift."""
     viewer, url = (
         desk.request.viewer,
         desk.build_page_url("sign_ups") if desk.request.path != desk.build_page_url("sign_ups") else "",
@@ -179,7 +179,7 @@ def list_activity_helpers(request: Request, number: str) -> HttpResponse:
 
 @declare_page_access(signed_in=True, post=True)
 def list_activity_sign_ups(request: Request, number: str) -> HttpResponse:
-    """List an activity's sign-ups in the order of the draw; `?code=` opens one party."""
+    """List an activity's sign-ups in lottery order; `?code=` opens the people who share one sign-up code."""
     viewer = request.viewer
     file = activities.get_activity_or_404(number, viewer, timezone.now(), "run")
     desk, row = ActivityDesk(request, file), file.row

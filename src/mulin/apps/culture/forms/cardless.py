@@ -25,7 +25,7 @@ LONGEST_NAME = 40
 
 
 class CardlessForm(ActivityActionForm):
-    """The sign-up form without a card; it looks nothing up, so it reveals nothing about residents."""
+    """The sign-up form for people without a neighbour card; it looks nothing up, so reveals no resident data."""
 
     name = forms.CharField(
         label=gettext_lazy("姓名"),
@@ -48,12 +48,12 @@ class CardlessForm(ActivityActionForm):
 
 
 class CardlessHelpForm(CardlessForm, ShiftSignUpForm):
-    """The form for taking a shift without a card, at an activity or one of its parts."""
+    """The form for taking a volunteer shift without a neighbour card, at an activity or a sub-activity."""
 
     field_order = ("shift", "name", "door", "phone")
 
     def adapt_fields(self) -> None:
-        """Offer the open shifts, and ask for the helper's own telephone instead of the counter's fields."""
+        """Offer the open shifts, and ask for the helper's own telephone instead of the staff-only fields."""
         phone = self.fields["phone"]
         super().adapt_fields()
         self.fields.pop("who", None)
@@ -90,7 +90,7 @@ def _list_decision_choices(proposal: ResidentMatch) -> Iterator[tuple[str, str]]
 
 
 class CheckSignUpsForm(forms.Form):
-    """The form with a decision for each unchecked sign-up; only a clear match is preselected."""
+    """The form for deciding who each unverified sign-up is; only a clearly matching resident is preselected."""
 
     rest = forms.ChoiceField(
         label=gettext_lazy("上面“先不定”的"),

@@ -72,7 +72,7 @@ class _ScheduleForm(_RoomChoiceForm):
     WHEN = ("day", "starts", "ends", "weeks", "room", "spot", "helpers")
 
     def list_planned_occasions(self) -> list[OccasionPlan]:
-        """Return one planned occasion for each week."""
+        """Return one planned activity date (occasion) for each week."""
         data = self.cleaned_data
         days = [data["day"] + timedelta(weeks=week) for week in range(data.get("weeks") or 1)]
         return [
@@ -111,7 +111,7 @@ class _DescriptionForm(forms.Form):
 
 
 class NewActivityForm(_DescriptionForm, _ScheduleForm):
-    """The form for a new activity, or for a new part of `parent`."""
+    """The form for a new activity, or for a new sub-activity of `parent`."""
 
     key = TokenField(required=False)
     kind = forms.ChoiceField(label=_("类别"))
@@ -297,7 +297,7 @@ class ChangeDayForm(ActivityActionForm, _RoomChoiceForm):
 
 
 class PlaceCountsForm(ActivityActionForm):
-    """The form for changing an activity's total and reserved places."""
+    """The form for changing an activity's total and reserved seats."""
 
     places = WholeNumberField(label=pgettext_lazy("activity", "名额"), min_value=1, max_value=MOST_PLACES)
     kept = WholeNumberField(
@@ -308,7 +308,7 @@ class PlaceCountsForm(ActivityActionForm):
     )
 
     def adapt_fields(self) -> None:
-        """Prefill the current numbers of places."""
+        """Prefill the activity's current numbers of seats."""
         self.initial.update({"places": self.file.row.places, "kept": self.file.row.kept})
 
 

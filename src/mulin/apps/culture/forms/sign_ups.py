@@ -100,7 +100,7 @@ class SignUpForm(_ParticipantForm):
 
 
 class CounterSignUpForm(SignUpForm):
-    """The sign-up form of the counter's own page, where names are typed one after another."""
+    """The sign-up form for staff at the service counter, where names are typed one after another."""
 
     def adapt_fields(self) -> None:
         """Put the cursor in the name field."""
@@ -168,7 +168,7 @@ class ShiftSignUpForm(_ParticipantForm):
         return slot.row.hours if slot.activity is self.file.row else f"{slot.row.hours} {slot.activity.title}"
 
     def build_action_arguments(self) -> dict[str, Any]:
-        """Return the helper and the shift; the shift of a part is booked under that part's number."""
+        """Return the helper and the shift; a sub-activity's shift is booked under that sub-activity's number."""
         said = {"people": [self.resolve_participant()], "key": self.cleaned_data["key"]}
         if self.occasion:
             return said | {"order": self.occasion.order, "signed_on": self.cleaned_data.get("signed_on")}
@@ -210,7 +210,7 @@ class AttendanceForm(ActivityActionForm):
 
     @cached_property
     def lines(self) -> list[attendance.AttendanceRow]:
-        """Return the rows of the attendance list, with the submitted marks if there are any."""
+        """Return the rows of the attendance list, with each person's submitted attendance status, if any."""
         assert self.occasion is not None  # noqa: S101 - as above
         found = attendance.list_attendance_rows(self.file.row, self.occasion)
         for line in found if self.is_bound else ():

@@ -60,7 +60,7 @@ class NameResolver:
         return list(people.list_current_residents().filter(found).distinct())
 
     def resolve_name(self, typed: str, *, strangers: bool) -> Person | GuestDetails | str:
-        """Resolve a typed name to a resident, a guest, or the text itself if `strangers` are expected.
+        """Resolve a typed name to a resident or guest, or keep it if unknown people (`strangers`) are allowed.
 
         It is a guest if the text says so or gives a telephone number. A viewer who cannot search may always
         type a name that is not found here; the action looks it up.

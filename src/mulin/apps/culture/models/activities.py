@@ -21,7 +21,7 @@ class Activity(models.Model):
     """
 
     class Stage(models.TextChoices):
-        """The progress of allotting an activity's places, from open sign-up to the draw."""
+        """The progress of allotting an activity's seats, from open sign-up to the lottery draw."""
 
         OPEN = "open", _("正在报名")
         CLOSED = "closed", _("报名截止了，等抽签")
@@ -102,7 +102,7 @@ class Occasion(models.Model):
 
     @property
     def where(self) -> str:
-        """Return the room and spot in the visitor's language."""
+        """Return the room and exact location in the visitor's language."""
         return f"{self.room.title if self.room else ''} {self.spot}".strip()
 
     @property
@@ -112,7 +112,7 @@ class Occasion(models.Model):
 
     @property
     def minutes(self) -> int:
-        """Return the occasion's length in minutes."""
+        """Return the length of this activity date in minutes."""
         return int((self.ends_at - self.starts_at).total_seconds()) // 60
 
 
@@ -189,7 +189,7 @@ class SignUp(models.Model):
 
 
 class Presence(models.Model):
-    """One person's attendance at an occasion; `helped` marks a shift done, vouched for by `confirmer`."""
+    """One person's attendance at an activity date; `helped` marks a shift done, vouched for by `confirmer`."""
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     occasion = models.ForeignKey(Occasion, on_delete=models.CASCADE, related_name="presences")

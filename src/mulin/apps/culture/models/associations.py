@@ -65,7 +65,7 @@ class Association(models.Model):
 
 
 class YearAccount(models.Model):
-    """An association's last posted figures for a year, as canonical JSON; `whole` if the year was complete."""
+    """An association's last published figures for a year, as JSON; `whole` says whether the year was over."""
 
     association = models.ForeignKey(Association, on_delete=models.CASCADE, related_name="accounts")
     year = models.PositiveSmallIntegerField()

@@ -27,7 +27,7 @@ class ActivityPrintContext:
 
     @cached_property
     def head(self) -> dict[str, Any]:
-        """Return the header values that every sheet needs: community, telephone, day and language."""
+        """Return the header values that every printed page needs: community, telephone, day and language."""
         place, today = self.file.row.place, to_local_date(self.file.now)
         return {
             "community": place.title,

@@ -20,7 +20,7 @@ from mulin.engines.typeset import Block, Code, Column, Facts, Framed, Heading, P
 
 
 def _arrange_side_by_side(cells: Sequence[Sequence[str]], times: int) -> list[list[str]]:
-    """Lay short table rows side by side, `times` to a line."""
+    """Lay short table rows side by side, the given number (`times`) to a line."""
     flat, width = [cell for row in cells for cell in row], len(cells[0]) * times
     return [(flat[at : at + width] + [""] * width)[:width] for at in range(0, len(flat), width)]
 
@@ -90,7 +90,7 @@ def build_notice_posters(frame: ActivityPrintContext) -> list[Poster]:
 
 
 def build_draw_posters(frame: ActivityPrintContext) -> list[Poster]:
-    """Build the posters of a draw: the winning codes, the data to recompute it, and the script to do so."""
+    """Build the posters of a seat lottery: the winning codes, and the data and script to recompute it."""
     row, sheets = frame.file.row, []
     tickets = sign_up_lists.list_lottery_tickets(row)
     if row.day_code:

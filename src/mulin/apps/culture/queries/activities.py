@@ -30,7 +30,7 @@ ACTIVE = (State.ENTERED, State.IN, State.WAITING, State.OFFERED)
 
 
 def build_occasions_filter(activity: Activity) -> Q:
-    """Build the filter for the occasions of an activity and of its parts."""
+    """Build the filter for the dates (occasions) of an activity and of its sub-activities."""
     if not activity.traits.whole:
         return Q(activity=activity)
     return Q(activity__in=Activity.objects.filter(Q(pk=activity.pk) | Q(parent=activity)))
@@ -52,7 +52,7 @@ _OF_A_PART = ("title", "kind", "needs", "thread__number", "places", "closes_at")
 
 
 class ProgrammeSlot(NamedTuple):
-    """An occasion in a programme, with the number of helpers who signed up and who helped."""
+    """One date in an activity's programme, with the number of helpers who signed up and who helped."""
 
     row: Occasion
     activity: Activity
@@ -67,7 +67,7 @@ class ProgrammeSlot(NamedTuple):
 
     @property
     def unrolled(self) -> bool:
-        """Return whether attendance is still to be recorded; a festival counts people at its parts instead."""
+        """Return whether attendance is still to be recorded; a festival counts people at its sub-activities."""
         counted_here = self.activity.kind != "festival" or self.helping > 0
         return counted_here and not (self.row.cancelled or self.row.rolled_at)
 
@@ -91,7 +91,7 @@ class ActivityDetails:
 
     @cached_property
     def slots(self) -> list[ProgrammeSlot]:
-        """Return the occasions of the activity and its parts, in order of time."""
+        """Return the dates (occasions) of the activity and its sub-activities, in order of time."""
         owners = {self.row.pk: self.row}
         if self.row.traits.whole:
             parts = Activity.objects.filter(parent=self.row.pk).select_related("thread")
@@ -106,34 +106,34 @@ class ActivityDetails:
 
     @cached_property
     def coming(self) -> list[ProgrammeSlot]:
-        """Return the occasions of today and later."""
+        """Return the activity's dates (occasions) of today and later."""
         today = to_local_date(self.now)
         return [slot for slot in self.slots if to_local_date(slot.row.starts_at) >= today]
 
     @property
     def past(self) -> list[ProgrammeSlot]:
-        """Return the occasions before today."""
+        """Return the activity's dates (occasions) before today."""
         return self.slots[: len(self.slots) - len(self.coming)]
 
     @property
     def open(self) -> bool:
-        """Return whether any occasion is neither over nor cancelled."""
+        """Return whether any of the activity's dates is neither over nor cancelled."""
         return any(slot.open for slot in self.coming)
 
     @property
     def next(self) -> Occasion | None:
-        """Return the activity's own next occasion, ignoring its parts."""
+        """Return the activity's own next date (occasion), ignoring its sub-activities."""
         return next((slot.row for slot in self.coming if slot.open and slot.activity == self.row), None)
 
     @cached_property
     def parts_to_sign_up(self) -> list[Activity]:
-        """Return the coming parts that require sign-up, in order of time."""
+        """Return the coming sub-activities that require sign-up, in order of time."""
         parts = (slot.activity for slot in self.coming if slot.open and slot.activity != self.row)
         return [part for part in dict.fromkeys(parts) if part.traits.signs_up]
 
     @property
     def signing_notes(self) -> list[str]:
-        """Return a sentence on how to sign up for each part that requires it."""
+        """Return a sentence on how to sign up for each sub-activity that requires it."""
         return [
             formatting.describe_part_sign_up(part.title, part.places, part.closes_at, self.now)
             for part in self.parts_to_sign_up
@@ -146,7 +146,7 @@ class ActivityDetails:
 
     @cached_property
     def money(self) -> list[Money]:
-        """Return the lines of money of the activity and its parts."""
+        """Return the income and spending lines of the activity and its sub-activities."""
         return list(money.list_money_lines(*{self.row.thread, *(slot.activity.thread for slot in self.slots)}))
 
     @cached_property
@@ -213,7 +213,7 @@ def list_understaffed_occasions(now: datetime) -> QuerySet[Occasion]:
 
 
 def list_activity_room_bookings(rooms: Collection[int], first: datetime, last: datetime) -> Iterator[Booking]:
-    """Yield activities' room bookings for `places.bookings`; a part books in the name of its parent."""
+    """Yield activities' room bookings for core's booking check; a sub-activity books under its parent's name."""
     rows = Occasion.objects.filter(room__in=rooms, cancelled=False, starts_at__lt=last, ends_at__gt=first)
     for room, starts, ends, number, title in rows.filter(
         activity__kind__in=kinds.list_kinds_with_trait("takes_room")

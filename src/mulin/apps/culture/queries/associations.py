@@ -43,7 +43,7 @@ def list_visible_associations(
 def get_filing_requirements(
     step: str, day: date, rules: Iterable[FilingRule] | None = None
 ) -> associations.FilingRequirements:
-    """Return a step's filing requirements on a day; pass all `rules` to avoid repeated queries."""
+    """Return the requirements for filing or registration on a day; pass all `rules` to avoid repeated queries."""
     begun = [one for one in (FilingRule.objects.all() if rules is None else rules) if one.starts_on <= day]
     row = max((one for one in begun if one.step == step), key=lambda one: (one.starts_on, one.pk), default=None)
     return row.terms if row else associations.DEFAULT_REQUIREMENTS[step]
@@ -55,7 +55,7 @@ def list_current_memberships(association: Association) -> QuerySet[Membership]:
 
 
 def build_owes_account_filter(year: int) -> Q:
-    """Build the filter for associations that owe a year's account: active ones entered before its July."""
+    """Build the filter for associations that must post a year's account: active, and entered before that July."""
     return Q(state__in=associations.ACTIVE, thread__opened_at__lt=start_of_day(date(year, 7, 1)))
 
 

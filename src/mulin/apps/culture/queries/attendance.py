@@ -32,7 +32,7 @@ def get_attendance_version(occasion: Occasion) -> str:
 
 
 def list_expected_sign_ups(occasion: Occasion, *, names: bool = True) -> list[SignUp]:
-    """Return an occasion's helpers, then the people with a place, in sign-up order; `names` loads persons."""
+    """Return an activity date's helpers, then the people with a seat, in sign-up order; `names` loads persons."""
     here = Q(occasion=occasion.pk) | Q(occasion=None)
     rows = SignUp.objects.filter(here, activity=occasion.activity_id, state=SignUp.State.IN)
     found = rows.select_related("person") if names else rows
@@ -42,7 +42,7 @@ def list_expected_sign_ups(occasion: Occasion, *, names: bool = True) -> list[Si
 
 @dataclass
 class AttendanceRow:
-    """One person's row on an attendance list; `mark` is empty until attendance is first recorded."""
+    """One person's row on an attendance list; its status (`mark`) is empty until attendance is recorded."""
 
     key: str
     name: str
@@ -52,7 +52,7 @@ class AttendanceRow:
 
     @property
     def sign_up(self) -> SignUp | None:
-        """Return the person's sign-up for a shift or a place, if any."""
+        """Return the person's sign-up for a shift or a seat, if any."""
         return self.who if isinstance(self.who, SignUp) else None
 
     @property
@@ -98,7 +98,7 @@ def list_attendance_rows(activity: Activity, occasion: Occasion) -> list[Attenda
 
 
 def compute_attendance_checksum(found: list[AttendanceRow]) -> str:
-    """Compute a short code of an attendance list; if paper and screen differ, rows shifted since printing."""
+    """Compute a short checksum of an attendance list, to detect rows that shifted since it was printed."""
     return canon.compute_check_code(" ".join(line.key for line in found), 4)
 
 

@@ -94,13 +94,13 @@ def list_next_occasions(now: datetime, until: datetime, *, within: str, most: in
 
 
 def _is_covered_by_parent(part: CalendarOccasion, wholes: list[CalendarOccasion]) -> bool:
-    """Return whether a part needs no sign-up and falls within its festival's hours, so needs no own event."""
+    """Return whether a sub-activity needs no calendar event: it has no sign-up and is in its festival's hours."""
     around = (one for one in wholes if part.cancelled or not one.cancelled)
     return not part.kind.signs_up and any(one.starts <= part.starts and part.ends <= one.ends for one in around)
 
 
 def list_feed_events(since: datetime, *, within: str = "") -> list[FeedEvent]:
-    """Return a calendar-feed event for each occasion from `since` on, except parts covered by their parent."""
+    """Return a calendar event for each activity date from `since` on, except those a festival's event covers."""
     found, dates = (
         _load_calendar_occasions(_build_community_filter(within) & Q(starts_at__gte=since)),
         defaultdict[int | None, list[CalendarOccasion]](list),

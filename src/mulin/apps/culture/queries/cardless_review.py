@@ -23,7 +23,7 @@ State = SignUp.State
 
 
 def count_public_places(activity: Activity, shift: Occasion | None, now: datetime) -> int | None:
-    """Return how many public places an activity or shift has, or None if it is unlimited."""
+    """Return how many unreserved seats an activity or shift has, or None if it is unlimited."""
     if shift:
         return shift.helpers_wanted
     if activity.places is not None:
@@ -33,7 +33,7 @@ def count_public_places(activity: Activity, shift: Occasion | None, now: datetim
 
 
 def find_unchecked_limit(activity: Activity, shift: Occasion | None, now: datetime) -> int | None:
-    """Return how many unchecked sign-ups may be active on a list, or None if there is no limit."""
+    """Return how many sign-ups of unverified identity may be active on a list, or None if there is no limit."""
     places = count_public_places(activity, shift, now)
     return None if places is None else compute_unchecked_limit(places)
 
@@ -49,13 +49,13 @@ def _build_upcoming_filter(now: datetime) -> Q:
 
 
 def list_unchecked_sign_ups(now: datetime) -> QuerySet[SignUp]:
-    """Return the sign-ups that a worker can still check, the earliest first."""
+    """Return the sign-ups whose identity a worker can still verify, the earliest first."""
     rows = SignUp.objects.filter(unchecked=True, person__isnull=False, person__left_on=None)
     return rows.filter(Q(state__in=ACTIVE) | Q(_build_upcoming_filter(now), state=State.PENDING)).order_by("pk")
 
 
 def list_sign_ups_needing_check(now: datetime) -> QuerySet[SignUp]:
-    """Return the unchecked sign-ups on which a place, a seat, a shift or time-bank hours depend."""
+    """Return the unverified sign-ups on which admission, a seat, a shift or time-bank hours depend."""
     scarce = Q(activity__places__isnull=False) | Q(occasion__isnull=False) | Q(state=State.PENDING)
     scarce |= Q(Exists(_build_upcoming_dates_subquery(now).filter(room__capacity__gt=0)))
     helped = Exists(Presence.objects.filter(sign_up=OuterRef("pk"), helped=True))
@@ -65,7 +65,7 @@ def list_sign_ups_needing_check(now: datetime) -> QuerySet[SignUp]:
 
 
 def list_unchecked_guests() -> QuerySet[Any, Any]:
-    """Return the ids of the guests known only from an unchecked sign-up."""
+    """Return the ids of the guests known only from a sign-up whose identity is not yet verified."""
     return SignUp.objects.filter(unchecked=True, person__isnull=False).values("person")
 
 
@@ -79,7 +79,7 @@ class ResidentMatch(NamedTuple):
 
 
 def match_sign_ups_to_residents(rows: Sequence[SignUp], within: str, viewer: Viewer) -> list[ResidentMatch]:
-    """Propose matching residents for each unchecked sign-up.
+    """Propose matching residents for each sign-up whose identity is not yet verified.
 
     Name and address alone are not a clear match, because any neighbour knows both.
     """

@@ -29,7 +29,7 @@ def group_into_parties(rows: Iterable[SignUp]) -> list[list[SignUp]]:
 
 
 def count_lost_draws(people: Iterable[int] | QuerySet[Any, Any]) -> dict[int, int]:
-    """Count each person's lost lotteries since last winning a place and missing every date without excuse."""
+    """Count each person's lost seat lotteries since last winning a seat and missing every date unexcused."""
     lost = SignUp.objects.filter(person__in=people, lost=True)
     dates = Occasion.objects.filter(activity=OuterRef("activity"), cancelled=False)
     came = Presence.objects.filter(person=OuterRef("person"), occasion__activity=OuterRef("activity"))
@@ -51,23 +51,23 @@ def list_lottery_tickets(activity: Activity) -> list[sample.Ticket]:
 
 
 def find_sealed_closing_day(activity: Activity) -> Day | None:
-    """Return the register's day on which an activity's list closed, or None until that day is sealed."""
+    """Return the register's record of the day an activity's sign-up closed, or None until that day is sealed."""
     return Day.objects.filter(date=activity.closed_on).first() if activity.closed_on else None
 
 
 def compute_draw(activity: Activity, listed: Iterable[sample.Ticket]) -> list[sample.Lot]:
-    """Compute an activity's draw from its published tickets, phrase and day code."""
+    """Compute an activity's seat lottery from its published tickets, seed phrase and the register's day code."""
     return sample.draw_lots(listed, activity.drawn_for, f"{activity.words}\n{activity.day_code}")
 
 
 def count_free_places(activity: Activity) -> int:
-    """Count an activity's public places that are neither taken nor on offer."""
+    """Count an activity's unreserved seats that are neither taken nor on offer."""
     taken = activity.sign_ups.filter(occasion=None, kept=False, state__in=(State.IN, State.OFFERED)).count()
     return (activity.places or 0) - activity.kept - taken
 
 
 class SignUpTotals(NamedTuple):
-    """The numbers of people on a sign-up list: in all, with a place, waiting, and on reserved places."""
+    """The numbers of people on a sign-up list: in all, with a seat, waiting, and on reserved seats."""
 
     all: int
     placed: int
@@ -94,12 +94,12 @@ class SignUpParty(NamedTuple):
 
     @property
     def active(self) -> list[SignUp]:
-        """Return the party's sign-ups that are still active."""
+        """Return the still active sign-ups of these people who signed up together."""
         return [row for row in self.rows if row.state in ACTIVE]
 
     @property
     def head(self) -> SignUp:
-        """Return the sign-up whose state stands for the whole party."""
+        """Return the sign-up whose state stands for all the people who signed up together."""
         return ([row for row in self.rows if row.state == State.OFFERED] or self.active or self.rows)[0]
 
 
@@ -119,7 +119,7 @@ def _build_parties_for_viewer(rows: QuerySet[SignUp], viewer: Viewer) -> list[Si
 
 
 def find_parties_for_viewer(activity: Activity, viewer: Viewer, code: str) -> list[SignUpParty]:
-    """Return the party with this code, which anybody may look up, and the viewer's own here and in parts."""
+    """Return the sign-up group with this public code, and the viewer's own in the activity and sub-activities."""
     wanted = Q(activity=activity, code=code) if code else Q()
     if viewer.person:
         own = SignUp.objects.filter(person__uuid=viewer.person, state__in=ACTIVE)

@@ -6,7 +6,7 @@ MOST_UNCHECKED = 300  # on one list, whether they count or not
 
 
 def compute_unchecked_limit(places: int) -> int:
-    """Return how many unchecked sign-ups count on a list: a quarter of its places, rounded up, and never all.
+    """Return how many seats unverified sign-ups may take: a quarter, rounded up, and never all.
 
     >>> [compute_unchecked_limit(places) for places in (1, 2, 4, 5, 20, 21)]
     [0, 1, 1, 2, 5, 6]

@@ -56,7 +56,7 @@ def format_duration(minutes: int) -> str:
 
 
 def describe_lottery_rules() -> list[str]:
-    """Return the published sentences that explain how places are allotted."""
+    """Return the published sentences that explain how an activity's seats are allotted by lottery."""
     return [
         _("先报后报一样，窗口报和手机报一样。名额够，人人都有；不够，就抽签。"),
         _("每人一支签；以前每没抽中一次，多一支。有名额却一次没来、也没说一声的，重新从一支算起。"),
@@ -69,7 +69,7 @@ def describe_lottery_rules() -> list[str]:
 
 
 def describe_draw_algorithm() -> str:
-    """Return the draw's algorithm in words, for anybody who wants to write their own script."""
+    """Return the seat lottery's algorithm in words, for anybody who wants to write their own script."""
     return _(
         "每支签是一个 SHA-256：抽签的话、校验码、报名号、第几支（从 1 起），各占一行，UTF-8，末尾不换行。"
         "每个号取最小的一支，从小到大排；坐得下的进，坐不下的候补。"
@@ -82,12 +82,12 @@ def describe_consent() -> str:
 
 
 def describe_unchecked_limit(limit: int | None) -> str:
-    """Return the sentence on how many unchecked sign-ups count, or an empty string if all do."""
+    """Return the sentence on how many unverified sign-ups can hold a seat, or an empty string if all can."""
     if limit is None:
         return ""
     return _("为了防止冒名占位，还没核对的报名最多先算 %(n)s 位；后面的，社区核对以后就算。") % {"n": limit}
 
 
 def describe_shift_limit() -> str:
-    """Return the sentence on the limit of unchecked sign-ups for shifts, as a share since shifts vary in size."""
+    """Return the sentence limiting unverified sign-ups for shifts, as a fraction since shifts vary in size."""
     return _("还没核对的报名，最多先占一场帮手的四分之一（不足一位算一位，不占满）。核对是居民以后才记时间。")

@@ -16,13 +16,13 @@ LARGEST_PARTY = 8
 
 
 def compute_default_deadline(first: datetime, now: datetime) -> datetime | None:
-    """Return 17:00 three, two or one days before the first date, the earliest still six hours away, or None."""
+    """Return the earliest 17:00, three to one days before the first date, that is still six hours off, or None."""
     ends = (start_of_day(to_local_date(first) - timedelta(days=days)) + timedelta(hours=17) for days in (3, 2, 1))
     return next((end for end in ends if end >= now + timedelta(hours=6)), None)
 
 
 def normalize_draw_phrase(typed: str) -> str:
-    """Reduce the draw's phrase to letters and digits, so that it can be copied from a poster in only one way.
+    """Reduce the lottery's seed phrase to letters and digits, so that it is unambiguous on a poster.
 
     >>> normalize_draw_phrase("活到老， 学到老！２０２６"), normalize_draw_phrase("")
     ('活到老学到老2026', '远亲不如近邻')

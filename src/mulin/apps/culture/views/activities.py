@@ -82,7 +82,7 @@ def list_activities(request: Request) -> HttpResponse:
 
 
 def _handle_button_post(request: Request, file: ActivityDetails) -> HttpResponse:
-    """Handle a button that accepts an offered place, cancels a sign-up or requests a certificate."""
+    """Handle a button that accepts an offered seat, cancels a sign-up or requests a certificate."""
     viewer, do, code = request.viewer, request.POST["do"], parse_sign_up_code(request.POST.get("code", ""))
     how: dict[str, Any] = {"number": file.row.number, "by": viewer, "now": file.now}
     with refusal_as_message(request):
@@ -101,7 +101,7 @@ def _handle_button_post(request: Request, file: ActivityDetails) -> HttpResponse
 
 
 def _build_draw_context(row: Activity) -> dict[str, Any]:
-    """Return the closed list's hash and size, with the recomputed result of the draw."""
+    """Return the closed sign-up list's hash and size, with the recomputed result of the seat lottery."""
     if row.stage not in (Activity.Stage.CLOSED, Activity.Stage.DRAWN):
         return {}
     tickets = sign_up_lists.list_lottery_tickets(row)
@@ -200,7 +200,7 @@ def show_activity(request: Request, number: str) -> HttpResponse:
 
 @declare_page_access(everybody=True)
 def download_draw_file(request: Request, number: str, what: str) -> HttpResponse:
-    """Download the data of an activity's draw, or the script that recomputes the draw from it."""
+    """Download the data of an activity's seat lottery, or the script that recomputes the result from it."""
     row = activities.get_activity_or_404(number, request.viewer, timezone.now()).row
     if row.stage != Activity.Stage.DRAWN or what not in ("txt", "py"):
         raise Http404

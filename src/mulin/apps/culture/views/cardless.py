@@ -35,7 +35,7 @@ TRIES, TRIES_PER_ADDRESS = 10, 100  # wrong secrets in an hour: for one code fro
 
 
 def read_receipt_cookie(request: Request, number: str) -> list[SignUpReceipt]:
-    """Return the receipts that this browser keeps for an activity, the latest first."""
+    """Return the sign-up receipts that this browser keeps for an activity, the latest first."""
     kept = request.get_signed_cookie(f"{COOKIE}_{number}", default="") or ""
     return [SignUpReceipt(*one.split(".")) for one in kept.split("_") if one]
 

@@ -20,7 +20,7 @@ FormSpec = tuple[
 
 
 class DisplayedForm(NamedTuple):
-    """A form with its `do` name and button label, as the template takes it."""
+    """A form with its action name (`do`) and button label, as the template takes it."""
 
     do: str
     label: str | Promise

@@ -40,7 +40,7 @@ def _build_print_context(request: Request, number: str) -> ActivityPrintContext:
 
 @declare_page_access(everybody=True)
 def download_activity_poster(request: Request, number: str, name: str) -> HttpResponse:
-    """Download an activity's public poster: the notice, the list with its draw, or the account."""
+    """Download an activity's public poster: the notice, the sign-up list with its lottery, or the final report."""
     frame = _build_print_context(request, number)
     row = frame.file.row
     closed = row.stage in (Activity.Stage.CLOSED, Activity.Stage.DRAWN)

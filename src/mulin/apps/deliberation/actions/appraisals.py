@@ -20,7 +20,7 @@ from mulin.core.refusals import Refusal
 
 
 def _require_impartial_appraisal(duty: Duty, seat: Attendance, by: Viewer) -> None:
-    """Refuse if the appraiser or the recorder belongs to the duty's unit or reported the duty done."""
+    """Refuse a duty's appraisal if appraiser or recorder belongs to the responsible unit or reported it done."""
     lines, owner = load_thread_entries(duty.resolution.thread), str(duty.owner.uuid)
     writers = {line.actor for line in lines if line.verb == "duty_done" and line.payload["duty"] == str(duty.uuid)}
     if owner in by.groups or by.ref in writers:
@@ -47,7 +47,7 @@ def record_appraisal(
     act: UUID | None = None,
     at: datetime | None = None,
 ) -> Appraisal:
-    """Record an attendee's appraisal of a duty; a speaker of the duty's matter thereby evaluates the matter too."""
+    """Record an attendee's rating of a resolution's duty; from one who raised the matter, it rates that too."""
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
             owed = Duty.objects.select_related("resolution__thread", "owner").filter(uuid=duty).first()

@@ -47,14 +47,14 @@ def on_matter_delivered(event: MatterDelivered) -> None:
 
 
 def on_matter_closed(event: MatterClosed) -> None:
-    """Record on a matter's resolutions that the matter is closed, evaluated by its speakers or not."""
+    """Record on a matter's resolutions that it is closed, whether or not those who raised it evaluated it."""
     _record_matter_event(
         event.number, "matter_closed", event.at, **({"explained": True} if event.outcome == "explained" else {})
     )
 
 
 def on_matter_reopened(event: MatterReopened) -> None:
-    """Record on a matter's resolutions that its speakers reopened the matter as unsolved."""
+    """Record on a matter's resolutions that the residents who raised the matter reopened it as unsolved."""
     _record_matter_event(event.number, "matter_reopened", event.at)
 
 
@@ -66,7 +66,7 @@ def on_meeting_closing(event: MeetingClosing) -> None:
 
 
 def register_event_handlers() -> None:
-    """Subscribe to the events of voices, matters and meetings."""
+    """Subscribe to the events of residents' reports (voices), matters and meetings."""
     events.subscribe(events.RemarkHeard, on_remark_heard)
     events.subscribe(CommitmentDelivered, on_commitment_delivered)
     events.subscribe(MatterDelivered, on_matter_delivered)

@@ -46,7 +46,7 @@ _ITEMS = AgendaItem.objects.values_list(
 
 
 def _list_seat_recipients(seat: Attendance, place_path: str) -> Iterator[Recipient]:
-    """Yield the recipient for a seat: its person, or else the unit it represents."""
+    """Yield the notification recipient for a meeting attendee: the person, else the organisation represented."""
     if seat.person:
         yield Recipient(direct_recipients.build_person_addressee(seat.person))
     elif unit := seat.office.group if seat.office else seat.unit:
@@ -221,7 +221,7 @@ def notify_duty_done(held: ResolutionTransaction, name: str, how: str = "") -> N
 
 
 def notify_duties_unfeasible(held: ResolutionTransaction, number: str) -> None:
-    """Notify that a matter's open duties end undone: its unit explained why, and nobody objected."""
+    """Notify that a matter's open duties end undone: the responsible unit explained why, and nobody objected."""
     left = "；".join(
         shorten_title(one.what, 30) for one in held.state.duties.values() if one.number == number and not one.done
     )

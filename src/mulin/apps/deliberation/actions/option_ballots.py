@@ -44,7 +44,7 @@ def _apply_ballot_event(
     verb: str,
     facts: Callable[[RoomTransaction], Mapping[str, Any]],
 ) -> OptionPoll:
-    """Write one ballot entry unless it is a replay; refuse if the recorder is recused from the item."""
+    """Record one ballot unless already submitted; refuse if the recorder is recused from the agenda item."""
     with held as room:
         if not room.is_replay:
             aside = {name for name, seat in room.meeting_transaction.state.seats.items() if item in seat.conflicts}

@@ -45,14 +45,14 @@ def _read_meeting_state(how: dict[str, Any]) -> rules.MeetingState:
 
 
 def _estimate_vote_time(state: rules.MeetingState) -> datetime:
-    """Return the latest known time of the sitting, or its start, because the sheets give no time for the vote."""
+    """Return the meeting's latest known time, or its start, since the paper records give no time for the vote."""
     seats = state.sitting_seats.values()
     known = [state.starts_at, state.opened_at, *(at for seat in seats for at in (seat.came_at, seat.left_at))]
     return max(filter(None, known))
 
 
 def _replay_paper_vote(vote: PaperVote, text: str, at: datetime, how: dict[str, Any]) -> Motion:
-    """Sign the attendees in, then propose, second and count the motion as the sheets report it."""
+    """Sign the attendees in, then propose, second and count the motion as the paper records report it."""
     comers = [meetings.SignInLine(listed=line, at=at) for line in vote.present]
     for seat in meetings.record_sign_in_sheet(lines=comers, **how):
         if isinstance(seat, Refusal):

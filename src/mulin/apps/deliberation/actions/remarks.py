@@ -19,14 +19,14 @@ _heard: ContextVar[dict[str, RemarkHeard] | None] = ContextVar("mulin_remarks_he
 
 
 def on_remark_heard(event: RemarkHeard) -> None:
-    """Hand the voice number that a remark was given to the request that is still recording the remark."""
+    """Pass the number of the resident's report (voice) made from a meeting remark to the waiting request."""
     waiting = _heard.get()
     if waiting is not None:
         waiting[event.act] = event
 
 
 def _create_voice_for_remark(event: RemarkNoted) -> RemarkHeard:
-    """Publish a remark event and return the reply with the new voice's number; refuse if no app replies."""
+    """Have a meeting remark registered as a resident's report (voice) by event; refuse if no app replies."""
     told: dict[str, RemarkHeard] = {}
     # Apps do not import each other: the voice app answers with an event while `publish_event` is still running.
     token = _heard.set(told)
@@ -51,7 +51,7 @@ def record_remark(
     act: UUID | None = None,
     at: datetime | None = None,
 ) -> Remark:
-    """Record something said at a meeting as a remark and as a voice of its speaker."""
+    """Record something said at a meeting as a remark and as a resident's report (voice) from its speaker."""
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if room.is_replay:
             return Remark.objects.get(uuid=room.act)

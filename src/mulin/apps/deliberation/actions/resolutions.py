@@ -124,7 +124,7 @@ def add_duty(
     budget: int = 0,
     key: str = "",
 ) -> Resolution:
-    """Add a duty to a resolution: unit, task, deadline, budget in fen and the `matter` it is a commitment on."""
+    """Add a duty to a resolution: responsible unit, task, deadline, budget in fen and the related `matter`."""
     said = clean_required_line(what, LONGEST_WHAT, _("请写清楚办什么。"))
     if owner is None or not owner.answers or owner.ended_on is not None:
         raise Refusal(_("请选由谁来办。"))

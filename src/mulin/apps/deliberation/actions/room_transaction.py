@@ -27,7 +27,7 @@ Row = TypeVar("Row", bound=Model)
 
 @dataclass
 class RoomTransaction(FoldedTransaction[Room]):
-    """A meeting room's state during one action, inside the transaction that has locked the meeting.
+    """A live meeting's state during one action, inside the transaction that has locked the meeting.
 
     `act` is the submission's uuid, which also becomes the uuid of the motion or speech that it creates.
     `at` is when the action took place in the room.
@@ -75,7 +75,7 @@ class RoomTransaction(FoldedTransaction[Room]):
 def room_transaction(
     number: str, *, by: Viewer, now: datetime, act: uuid.UUID | None = None, at: datetime | None = None
 ) -> Iterator[RoomTransaction]:
-    """Lock the meeting with this number and yield a transaction with its current room state."""
+    """Lock the meeting with this number and yield a transaction with its current speeches, motions and votes."""
     action_id = act or uuid.uuid4()
     with meeting_transaction(number, by=by, now=now, act=action_id) as locked:
         _meeting, room = rules.compute_meeting_and_room(locked.lines)

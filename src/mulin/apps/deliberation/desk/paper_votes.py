@@ -20,7 +20,7 @@ from mulin.core.workbench import Action
 def build_paper_vote_action(
     meeting: Meeting, state: rules.MeetingState, by: Viewer, now: datetime
 ) -> dict[str, Action]:
-    """Return the paper vote action keyed by name, or an empty dict if the meeting cannot decide drafts."""
+    """Return the action for entering a vote held on paper, by name; empty if the meeting cannot decide drafts."""
     procedure = state.procedure
     if state.kind not in drafts.DRAFT_MEETING_KINDS or procedure is None:
         return {}

@@ -145,7 +145,7 @@ def _build_refusal_response(refusal: Refusal) -> dict[str, Any]:
 def _run_room_handler(
     request: Request, meeting: Meeting, viewer: Viewer, action_name: str
 ) -> RoomActionResult | dict[str, Any]:
-    """Validate a room form and run its handler; return the result, or a dict that explains the refusal."""
+    """Validate a live meeting's form and run its handler; return the result, or a dict explaining the refusal."""
     form_class, handler = ROOM_HANDLERS[action_name]
     form, now = form_class(request.POST, request.FILES), timezone.now()
     if not form.is_valid():
@@ -200,7 +200,7 @@ def _get_submitted_form_name(request: Request, action_name: str) -> str:
 
 @declare_page_access(everybody=True)
 def show_room_status(request: Request, number: str) -> HttpResponse:
-    """Return the login, CSRF token, entry count and server time, which a device checks before showing or sending."""
+    """Return the login, CSRF token, entry count and server time, which a meeting device checks before syncing."""
     viewer = request.viewer
     response = JsonResponse({"owner": ""})
     if viewer.can_somewhere("meeting.call"):
@@ -219,7 +219,7 @@ def show_room_status(request: Request, number: str) -> HttpResponse:
 
 @declare_page_access(everybody=True)
 def show_offline_room_shell(request: Request) -> HttpResponse:
-    """Show the room page that a device caches for offline use; it holds no personal data."""
+    """Show the empty meeting room page that a device caches for offline use; it holds no personal data."""
     return render(request, "deliberation/room_shell.html")
 
 

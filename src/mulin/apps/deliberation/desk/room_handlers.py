@@ -55,7 +55,7 @@ def _handle_break_off_meeting(submission: RoomSubmission) -> RoomActionResult:
 
 
 def _handle_contribution(submission: RoomSubmission) -> RoomActionResult:
-    """Record a contribution as a speech, opinion or remark; without text, as a request for the floor."""
+    """Record an attendee's words as a speech, opinion or remark; without text, as a request to speak."""
     data, item = submission.data, submission.item
     kind = data["how"] or (data["usual"] or "speech" if data["words"] else "hand")
     side = data["side"] or Side.ASK
@@ -84,7 +84,7 @@ def _handle_contribution(submission: RoomSubmission) -> RoomActionResult:
 
 
 def _find_floor_request(submission: RoomSubmission, seat: UUID) -> tuple[UUID | None, str]:
-    """Return a seat's pending request for the floor on the current item, and the side it named."""
+    """Return an attendee's pending request to speak on the current agenda item, and the side it named."""
     for speech_id, speech in load_room_state(submission.meeting).speeches.items():
         if (speech.item, speech.seat, speech.state) == (submission.item, str(seat), "asked"):
             return UUID(speech_id), speech.side

@@ -44,7 +44,7 @@ CAPACITY_PRIORITY = (
 
 
 def _choose_attendee_capacity(submission: RoomSubmission, match: SignInMatch) -> str:
-    """Return an attendee's capacity: from the meeting's list or an office held, else from the procedure."""
+    """Return the role in which somebody attends: from the meeting's list or an office held, else its procedure."""
     if match.office is not None:
         return Capacity.OFFICE
     if match.listed is not None:
@@ -128,7 +128,7 @@ def _build_namesake_question(refusal: Namesake, key: str) -> Choices:
 
 
 def handle_sign_in(submission: RoomSubmission) -> RoomActionResult:
-    """Sign an attendee in; somebody already present keeps one seat, whose id the device is told."""
+    """Sign an attendee in to a meeting; somebody already present keeps one record, whose id the device is told."""
     typed = submission.data["who"]
     match = (
         _parse_picked_attendee(submission, submission.data["pick"], typed)
@@ -164,7 +164,7 @@ def handle_card_sign_in(submission: RoomSubmission) -> RoomActionResult:
 
 
 def handle_unit_sign_in(submission: RoomSubmission) -> RoomActionResult:
-    """Sign in the representative of a unit."""
+    """Sign in the representative of an organisation (unit) at a meeting."""
     unit = Group.objects.filter(uuid=submission.data["unit"]).first()
     try:
         return _build_signed_in_result(
@@ -223,7 +223,7 @@ def handle_sign_in_sheet(submission: RoomSubmission) -> RoomActionResult:
 
 
 def _resolve_sheet_line(submission: RoomSubmission, line: ParsedSignInLine, start: datetime) -> SignInLine | Refusal:
-    """Return a sheet line's attendee with arrival and departure times, or the refusal that explains the fault."""
+    """Return a sign-in sheet line's attendee with arrival and departure times, or a refusal naming the fault."""
     try:
         at = sign_in_sheet.resolve_meeting_time(start, line.came) if line.came else min(start, submission.at)
         went = sign_in_sheet.resolve_meeting_time(start, line.went) if line.went else None

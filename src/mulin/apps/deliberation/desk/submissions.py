@@ -19,7 +19,7 @@ from mulin.core.refusals import Refusal
 
 @dataclass(frozen=True)
 class RoomActionResult:
-    """The success message of a meeting room action, with the `seat` of a person just signed in."""
+    """The success message of a live meeting's action, with the attendance id (`seat`) of one just signed in."""
 
     message: str
     seat: str = ""
@@ -77,7 +77,7 @@ class RoomSubmission:
         return self.data.get("item") or 0
 
     def resolve_seat_id(self) -> UUID:
-        """Return the uuid of the seat that the form names, directly or by the attendee's name or number."""
+        """Return the uuid of the attendance record that the form names, directly or by attendee name or number."""
         if self.data.get("seat"):
             return UUID(str(self.data["seat"]))
         return get_attendee_by_name(

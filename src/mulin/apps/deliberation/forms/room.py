@@ -38,7 +38,7 @@ class ActForm(forms.Form):
 
 
 class AttendeeForm(ActForm):
-    """A form that names an attendee by number or name, or by `seat` if the page knows the seat."""
+    """A form that identifies a meeting's attendee by number or name, or by a hidden id (`seat`)."""
 
     who = forms.CharField(label=_("谁"), required=False, max_length=120)
     seat = forms.UUIDField(required=False)
@@ -107,13 +107,13 @@ class ContributionForm(AttendeeForm):
 
 
 class SpeechForm(ActForm):
-    """The form that names a request in the speaking queue."""
+    """The form that identifies one request to speak in a meeting's speaking queue."""
 
     speech = forms.UUIDField()
 
 
 class MotionForm(AttendeeForm):
-    """The form for an act on a motion; without `motion`, the agenda item's pending motion is meant."""
+    """The form for acting on a meeting's motion; if it names none, the agenda item's pending motion is used."""
 
     motion = forms.UUIDField(required=False)
     text = forms.CharField(label=_("动议原文"), required=False, max_length=2000)
@@ -167,7 +167,7 @@ class VoteCountForm(ActForm):
 
 
 class CountCorrectionForm(VoteCountForm):
-    """The form for corrected vote figures and the reason; `based_on` counts earlier corrections at page load."""
+    """The form for a vote's corrected figures and the reason; `based_on` counts corrections at page load."""
 
     based_on = WholeNumberField(required=False, min_value=0)
     reason = forms.CharField(label=_("更正原因（公开）"), max_length=200)
@@ -213,7 +213,7 @@ class SpendingOptionsForm(ActForm):
 
 
 class AppraiseForm(AttendeeForm):
-    """The form for an attendee's appraisal of a duty: heard, solved and satisfaction from 1 to 5."""
+    """The form in which an attendee rates a unit's task: felt listened to, problem solved, satisfaction 1-5."""
 
     duty = forms.UUIDField()
     heard = forms.BooleanField(required=False)

@@ -34,7 +34,7 @@ class Opinion(models.Model):
 
 
 class Appraisal(models.Model):
-    """An attendee's appraisal of a commitment: whether heard, whether solved, and how satisfied.
+    """An attendee's rating of a unit's commitment: felt listened to, problem solved, and how satisfied.
 
     `duty` is the uuid of the commitment, `number` the matter it belongs to, both as plain data.
     """

@@ -40,7 +40,7 @@ class Resolution(models.Model):
 
 
 class ResolvedMatter(models.Model):
-    """A thread that a resolution settles, identified by its register number."""
+    """A link from a resolution to a case (thread) that it settles, identified by its register number."""
 
     resolution = models.ForeignKey(Resolution, on_delete=models.CASCADE, related_name="matters")
     number = models.CharField(max_length=24, db_index=True)

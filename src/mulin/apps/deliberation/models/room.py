@@ -40,7 +40,7 @@ class Speech(models.Model):
 
 
 class Remark(models.Model):
-    """A remark at a meeting that became a voice; both share one `text` row, so erasing it affects both."""
+    """A remark at a meeting that became a resident's report (voice); erasing their shared text affects both."""
 
     uuid = models.UUIDField(unique=True)
     meeting = models.ForeignKey("meetings.Meeting", on_delete=models.PROTECT, related_name="remarks")

@@ -16,7 +16,7 @@ from mulin.core.records.days import ZONE
 
 @dataclass(frozen=True)
 class MeetingLetterhead:
-    """The header and footer data of a meeting's printouts: community, phone, link, date and register day code."""
+    """The header and footer data of a meeting's printouts: community, phone, link, date, daily check code."""
 
     community: str
     phone: str

@@ -85,7 +85,7 @@ class AgendaItemSummary:
 
     @property
     def became(self) -> str:
-        """Return the item's result, or "" if it only repeats the text of a passed motion."""
+        """Return the agenda item's result, or "" if it only repeats the text of a passed motion."""
         result = self.item.disposition
         return "" if result.strip() in {vote.text.strip() for vote in self.votes if vote.passed} else result
 
@@ -130,7 +130,7 @@ class MeetingPage:
 
     @property
     def owes(self) -> bool:
-        """Return whether any agenda item led to a duty."""
+        """Return whether any agenda item led to a task (duty) for a responsible organisation."""
         return any(topic.owed for topic in self.topics)
 
     @property

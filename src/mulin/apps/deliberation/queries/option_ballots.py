@@ -35,12 +35,12 @@ class OptionBallotSummary:
 
     @cached_property
     def outcome(self) -> budget.Outcome:
-        """Return the budget engine's allocation for these ballots."""
+        """Return which spending options the budget pays for, as computed from these ballots."""
         return option_ballots.compute_poll_outcome(self.state)
 
     @cached_property
     def result(self) -> BudgetResult:
-        """Return the allocation in words, with a note on the number of ballots it rests on."""
+        """Describe which spending options are funded, with a note on the number of ballots counted."""
         state = self.state
         found = priorities.build_budget_result(self.title, [name for name, _cost in state.options], self.outcome)
         facts = {
@@ -85,7 +85,7 @@ def find_option_ballots(said: Room, order: int, title: str) -> OptionBallotSumma
 
 
 def list_settled_priorities(number: str, viewer: Viewer) -> list[BudgetResult]:
-    """Return the option ballot results of a meeting's settled items, for use by other apps."""
+    """Return the results of the polls on spending options in a meeting's settled items, for other apps."""
     meeting = gate.filter_visible(Meeting.objects.filter(thread__number=number), viewer, "read").first()
     if meeting is None:
         return []

@@ -29,6 +29,7 @@ class MeetingFollowUp:
 
     @property
     def meeting(self) -> Meeting:
+        """Return the meeting that is being followed up."""
         return self.record.meeting
 
     @property

@@ -85,7 +85,7 @@ def _format_optional_day(at: datetime | None) -> str:
 
 
 def list_resolution_steps(row: Resolution, *, undone: bool = False) -> list[ResolutionStep]:
-    """Return a resolution's stages, marking the current one; `undone` means a duty ended as unfeasible."""
+    """Return a resolution's stages, marking the current one; `undone` is set if a duty proved unfeasible."""
     until = format_short_date(row.posted_until) if row.posted_until else ""
     order = [State.PASSED, State.POSTED, State.IN_FORCE, State.DELIVERED, State.EVALUATED]
     ended = _("都有了结果，有的办不了") if undone else _("都办完了")

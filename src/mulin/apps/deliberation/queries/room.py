@@ -105,12 +105,12 @@ class RoomAgendaItem:
 
     @property
     def passed(self) -> str:
-        """Return the text of the item's last passed motion, with which most results begin."""
+        """Return the text of the agenda item's last passed motion, the usual start of its recorded result."""
         return next((row.motion.text for row in reversed(self.decided) if row.motion.state == "passed"), "")
 
     @property
     def proposed(self) -> str:
-        """Return the motion suggested by a draft or by the option ballots, until a motion has passed."""
+        """Return a motion text suggested by a draft or the spending poll, as long as no motion has passed."""
         if self.drafted and self.drafted != self.passed:
             return self.drafted
         return self.ticked.motion if self.ticked and not self.passed else ""
@@ -256,9 +256,11 @@ class _RoomItemBuilder:
         self.state, self.room, self.people, self.words, self.at = state, room, people, words, now
 
     def format_attendee(self, seat: str) -> str:
+        """Return an attendee's display text, or "" if the attendee is unknown."""
         return str(self.people[seat]) if seat in self.people else ""
 
     def build_item(self, order: int, duties: Sequence[Duty]) -> RoomAgendaItem:
+        """Build one agenda item for the meeting room page, with its speaking queue, motions and notes."""
         item = self.state.items[order]
         pending_id = self.room.find_pending_motion(order)
         amendment_ids = self.room.list_pending_amendments(pending_id) if pending_id else []
@@ -323,6 +325,7 @@ class _RoomItemBuilder:
                 )
 
     def list_contribution_notes(self, order: int) -> Iterable[ContributionRow]:
+        """Yield a display row for each speech, opinion and remark made on an agenda item."""
         for speech in self.room.speeches.values():
             if speech.item == order and speech.state == "spoken" and speech.spoke_at:
                 words, side = self.words.get(speech.gist, ""), str(SIDES[speech.side])

@@ -25,7 +25,7 @@ class MinutesSection:
 
 @dataclass(frozen=True)
 class ParsedMinutes:
-    """The structure of a meeting's minutes: title, ordered facts and sections."""
+    """The structure of a meeting's minutes: title, header lines (time, place and so on) and sections."""
 
     title: str
     facts: Sequence[tuple[str, str]]
@@ -51,7 +51,7 @@ def format_minutes_text(text: ParsedMinutes) -> str:
 
 
 def parse_minutes(written: str) -> ParsedMinutes:
-    """Parse possibly edited minutes into title, facts and sections; unrecognised lines stay paragraphs.
+    """Parse possibly edited minutes into title, header lines and sections; other lines stay paragraphs.
 
     >>> found = parse_minutes("会议纪要" + chr(10) + "时间：19:00" + chr(10) + "一、停车" + chr(10) + "划线。")
     >>> found.facts, found.parts[0].heading, found.parts[0].paragraphs
@@ -73,7 +73,7 @@ def parse_minutes(written: str) -> ParsedMinutes:
 
 
 def _is_section_heading(line: str, facts: Sequence[tuple[str, str]]) -> bool:
-    """Return whether a line is a heading that ends the facts, rather than a numbered point of the last fact."""
+    """Return whether a line of the minutes starts a section, rather than being a numbered point of the header."""
     return bool(HEADING.fullmatch(line)) and not (line[0].isdigit() and facts)
 
 

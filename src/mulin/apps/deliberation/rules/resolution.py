@@ -67,7 +67,7 @@ class Resolution:
 
     @property
     def left(self) -> list[Duty]:
-        """Return the duties that are not done or whose matter was reopened, except those found unfeasible."""
+        """Return a resolution's duties that are undone or whose matter was reopened, except unfeasible ones."""
         again = {number for number, where in self.matters.items() if where == "reopened"}
         owed = [duty for duty in self.duties.values() if self.matters.get(duty.number) != EXPLAINED]
         return [duty for duty in owed if not duty.done or duty.number in again]
@@ -145,7 +145,7 @@ def _apply_objection_answered(state: Resolution, said: MeetingEntry) -> Resoluti
 
 
 def _apply_duty_detached(state: Resolution, said: MeetingEntry) -> Resolution:
-    """Detach a duty from a matter that can take no commitment, so that the duty is tracked by itself."""
+    """Unlink a resolution's duty from a matter that can take no commitment, so the duty is tracked by itself."""
     name = said.payload["duty"]
     require(name in state.duties, _("这一项已经办完了，或者没有这一项。"))
     return replace(state, duties={**state.duties, name: replace(state.duties[name], number="")})

@@ -43,7 +43,7 @@ class ParsedSignInLine:
 
     @property
     def is_one_name(self) -> bool:
-        """Return whether `who` can be a single name, rather than several names or a name with a remark."""
+        """Return whether a sign-in line's name part can be one name, not several or a name with a remark."""
         return _ONE_NAME.fullmatch(self.who) is not None
 
 

@@ -31,7 +31,7 @@ class Speech:
 
 @dataclass(frozen=True)
 class Vote:
-    """A vote's counts with the attendance at its time; passing took `needed` votes out of `of`."""
+    """A motion's vote counts, the attendance at the time, and the votes needed to pass (`needed` of `of`)."""
 
     at: datetime
     counts: tuple[ChannelCount, ...]
@@ -81,7 +81,7 @@ class Opinion:
 
 @dataclass(frozen=True)
 class Remark:
-    """A remark at a meeting that was recorded as a voice."""
+    """A remark at a meeting that was recorded as a resident's report (voice)."""
 
     item: int
     number: str

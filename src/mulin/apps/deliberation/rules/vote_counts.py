@@ -24,7 +24,7 @@ RECORDED_VOTE_FIELDS = ("entitled", "present", "conflicted", "procedure", "passe
 
 
 def parse_counts(rows: Iterable[Mapping[str, Any]]) -> tuple[ChannelCount, ...]:
-    """Build the `ChannelCount` objects from the dicts stored in an entry."""
+    """Build a motion's vote counts, one per voting method, from the dicts stored in a register entry."""
     return tuple(ChannelCount(**row) for row in rows)
 
 

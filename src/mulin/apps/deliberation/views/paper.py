@@ -84,7 +84,7 @@ PrintoutPieces = typeset.Piece | Sequence[typeset.Piece]
 
 @dataclass(frozen=True)
 class MeetingPrintoutType:
-    """A kind of meeting printout: its title, sheet type and builder; `kept` restricts it to staff."""
+    """A kind of meeting printout: its title, layout type, builder, and whether it is for staff only."""
 
     title: str | Promise
     kind: DocumentKind

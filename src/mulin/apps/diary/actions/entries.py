@@ -240,7 +240,10 @@ def record_diary_resolution(*, uuid: UUID, settled: Resolution, by: Viewer, now:
 
 
 def mark_diary_item_done(*, uuid: UUID, thing: UUID | None, by: Viewer, now: datetime) -> None:
-    """Mark a supervised issue as done or, without `thing`, the entry as followed up. Writes no register entry."""
+    """Mark a diary's tracked issue as done or, if none is given, the diary entry as followed up.
+
+    Writes no register entry.
+    """
     with transaction.atomic():
         entry = lock_own_entry(uuid, by=by)
         if thing is None:
@@ -274,7 +277,7 @@ def create_voice_from_entry(
     now: datetime,
     key: str = "",
 ) -> Receipt:
-    """Create a voice from a diary entry, with the chosen words and the entry's time.
+    """Create a resident's report (voice) from a diary entry, with the chosen words and the entry's time.
 
     The diary links to the voice, but the voice not to the diary. The same key creates it only once.
     """
@@ -304,7 +307,7 @@ def create_voice_from_entry(
 
 
 def save_note_as_voice(*, note: DiaryInput, by: Viewer, now: datetime) -> Voice:
-    """Store a note and record it at once as a voice, with its place, photos and recording; once per uuid."""
+    """Store a diary note and file it as a report (voice) with place, photos and recording; once per uuid."""
     words = "" if note.recording and not note.text.strip() else rules.clean_entry_text(note.text)
     with transaction.atomic():
         entry = lock_own_entry(save_diary_entry(note=note, by=by, now=now).uuid, by=by)

@@ -151,7 +151,7 @@ def list_diary_entries(request: Request) -> HttpResponse:
 
 @declare_page_access(verb="voice.record")
 def list_diary_follow_ups(request: Request) -> HttpResponse:
-    """List the viewer's supervised issues and planned follow-ups, overdue ones first."""
+    """List the viewer's diary issues with a deadline and planned follow-ups, overdue ones first."""
     viewer, today = request.viewer, to_local_date(timezone.now())
     rows = queries.select_open_diary_items(viewer)
 

@@ -169,7 +169,7 @@ def _list_entry_history(parts: dict[str, Any]) -> Iterator[TimelineItem]:
 
 @declare_page_access(verb="voice.record", post=True)
 def show_diary_entry(request: Request, uuid: UUID, what: str = "") -> HttpResponse:
-    """Show a diary entry with its photos and history; `what` serves one action at its own URL."""
+    """Show a diary entry with its photos and history, or serve one of its actions at that action's URL."""
     viewer, now = request.viewer, timezone.now()
     entry = gate.get_visible_or_404(DiaryEntry.objects.select_related("place", "household"), viewer, "read", uuid=uuid)
     own = gate.has_permission(viewer, "own", entry)
@@ -230,7 +230,7 @@ def play_diary_recording(request: Request, uuid: UUID) -> HttpResponse:
 
 @declare_page_access(verb="voice.record", get=False, post=True)
 def submit_diary_item_done(request: Request, uuid: UUID, thing: UUID | None = None) -> HttpResponse:
-    """Mark a supervised issue as done, or a diary entry as followed up."""
+    """Mark a diary issue that was tracked to a deadline as done, or a diary entry as followed up."""
     actions.mark_diary_item_done(uuid=uuid, thing=thing, by=request.viewer, now=timezone.now())
     messages.success(request, _("已保存。"))
     if request.POST.get("back", "").startswith(("due", reverse("diary:due"))):

@@ -24,7 +24,7 @@ ROWS = 20
 
 
 def select_diary_entries(viewer: Viewer, *, author: str = "", until: datetime | None = None) -> QuerySet[DiaryEntry]:
-    """Return the viewer's own or a handed-over diary, latest first, with the parts written up to `until`."""
+    """Return the entries of the viewer's own or a handed-over diary, latest first, as written up to `until`."""
     rows = gate.filter_visible(DiaryEntry.objects.filter(author=author or viewer.ref), viewer, "list")
     return prefetch_entry_parts(rows, until).order_by("-heard_at", "-written_at", "-pk")
 

@@ -48,7 +48,7 @@ def list_diary_volumes(viewer: Viewer, *, author: str = "") -> list[DiaryVolume]
 def list_volume_entries(
     viewer: Viewer, year: int, part: int, *, author: str = "", until: datetime | None = None
 ) -> list[DiaryEntry]:
-    """Return a diary volume's entries in the order they were heard; raise 404 if there are none."""
+    """Return a diary volume's entries in the order of the conversations noted; raise 404 if there are none."""
     rows = gate.filter_visible(DiaryEntry.objects.filter(author=author or viewer.ref), viewer, "print")
     rows = _prefetch_with_additions(filter_entries_by_year(rows, year), until).order_by("heard_at", "written_at", "pk")
     start = max(0, part - 1) * ENTRIES_PER_VOLUME

@@ -135,7 +135,7 @@ def record_box_opened(
     seal: str = "",
     key: str = "",
 ) -> None:
-    """Record an opened box's ballot figures; in a hall the count then begins, unless they void the vote."""
+    """Record an opened box's ballot figures; a one-room election then starts counting, unless they void it."""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return

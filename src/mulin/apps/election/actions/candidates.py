@@ -66,7 +66,7 @@ def _record_eligibility_check(held: ElectionTransaction, row: Candidate, checker
 
 
 def _cancel_conflicted_eligibility_checks(held: ElectionTransaction, row: Candidate) -> None:
-    """Cancel the eligibility checks made by a new candidate or the household, except of those already elected."""
+    """Cancel the eligibility checks that a new candidate or their household made, except of those elected."""
     elected = {key for keys in held.state.seated.values() for key in keys}
     rivals = held.row.candidates.filter(withdrawn=False).exclude(checker="").select_related("person")
     hers = {

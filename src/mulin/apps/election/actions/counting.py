@@ -111,7 +111,7 @@ def replace_table_member(
 def _lock_election_for_seat(
     seat: Seat, roles: tuple[str, ...], now: datetime, key: str = ""
 ) -> Iterator[ElectionTransaction]:
-    """Lock the election of an active seat with one of these roles; the caller has checked the seat's code."""
+    """Lock the election for an active counting table member in one of these roles; the caller checks the code."""
     with election_transaction(
         seat.table.election.thread.number, by=SCRUTINEER, now=now, key=key, check_permission=False
     ) as held:
@@ -164,7 +164,7 @@ def _serialize_checked_reading(ballot: tally.Ballot, reading: tally.Reading) -> 
 
 
 def record_typed_ballots(*, seat: Seat, readings: Mapping[int, tally.Reading], now: datetime) -> None:
-    """Store a typist's readings by the number pencilled on each ballot; repeating a reading changes nothing.
+    """Store the ballot marks that a typist entered, by each ballot's pencilled number; repeats change nothing.
 
     A typist may correct a ballot until the other typist has entered it too; then only the scrutineer can.
     """
@@ -256,7 +256,10 @@ def reopen_counting_table(*, seat: Seat, now: datetime, key: str = "") -> None:
 
 
 def enter_paper_totals(*, seat: Seat, sums: paper_tallies.PaperSums, now: datetime) -> None:
-    """Store a typist's copy of the signed tally sheet; it is correctable until both agree, closing the table."""
+    """Store one typist's copy of a signed tally sheet; once both typists agree, the counting table closes.
+
+    Until then the copy can be corrected.
+    """
     with _lock_election_for_seat(seat, TYPISTS, now) as held:
         sheet, _new = Sheet.objects.get_or_create(table=seat.table, number=paper_tallies.TOTALS_SHEET_NUMBER)
         if getattr(sheet, seat.role) == sums.text:

@@ -50,7 +50,7 @@ def list_affected_people(row: Election) -> list[Person]:
 
 
 def list_affected_name_only_addressees(row: Election) -> list[tuple[str, Addressee]]:
-    """Return the app label and addressee of each affected candidate or voter who has no person record."""
+    """Return the notification addressees (with app label) of affected candidates and voters known only by name."""
     lists = row.candidates.filter(withdrawn=False), _list_voters_with_arrangements(row)
     lines = [line for rows in lists for line in rows.filter(person=None).exclude(name=ERASED_NAME).values_list("uuid")]
     # The join to the proxies held repeats a voter who holds several, so duplicates are dropped.

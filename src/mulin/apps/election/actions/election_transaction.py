@@ -84,7 +84,7 @@ class ElectionTransaction(ElectionFile, FoldedTransaction[ElectionState]):
 
     @property
     def convenor(self) -> Viewer:
-        """Return the actor for the election's meeting: the user if allowed to call meetings, else the system."""
+        """Return who acts on the election's meeting: the user if allowed to call meetings, else the system."""
         return self.writer.by if self.writer.by.can("meeting.call", self.row.place.path) else SYSTEM
 
     @property

@@ -53,7 +53,7 @@ def object_to_result(
 
 
 def _get_acting_body(held: ElectionTransaction) -> str:
-    """Return the body for which the viewer acts: the higher body or the election committee."""
+    """Return the authority for which the viewer acts: the supervising higher body or the election committee."""
     by = held.writer.by
     return HIGHER if by.ref == SYSTEM.ref or may_oversee_election(by, held.row) else COMMITTEE
 
@@ -81,7 +81,7 @@ def rule_on_result_objection(
 
 
 def _end_new_offices(held: ElectionTransaction, today: date) -> list[int]:
-    """End the elected offices as of yesterday, deleting those too recent for that unless a record refers to them."""
+    """End the newly elected's terms as of yesterday; one too recent is deleted unless a record refers to it."""
     offices = [one.office for one in held.candidates.values() if one.office]
     keys = [one.pk for one in offices]
     held.row.candidates.update(office=None)

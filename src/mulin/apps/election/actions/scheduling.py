@@ -53,7 +53,7 @@ def _clean_date_and_room(starts_at: datetime, room: str, place_path: str, now: d
 
 
 def _convene_representatives(held: ElectionTransaction, now: datetime) -> None:
-    """Call the representatives' meeting, listing them as at this election's last meeting, else from their group."""
+    """Call the representatives' meeting, inviting those of this election's last meeting, else their group."""
     row, before = held.row, held.row.meeting
     how: dict[str, Any] = {"by": held.convenor, "now": now}
     meeting = meetings.create_meeting(

@@ -65,7 +65,7 @@ def describe_voter_ineligibility(person: Person, day: date, *, of_age: bool) -> 
 
 
 def find_already_registered(held: ElectionTransaction, people: Sequence[Person]) -> dict[int | None, str]:
-    """Return a refusal text, by person id, for those on this register or another for the same kind of body."""
+    """Return a refusal text, by person id, for voters already in this election or one for a like body."""
     row, keys = held.row, [one.pk for one in people]
     # Lock the people, in key order, so that two elections cannot register the same person at once.
     list(Person.objects.select_for_update().filter(pk__in=keys).order_by("pk").values_list("pk"))

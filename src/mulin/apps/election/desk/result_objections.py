@@ -13,7 +13,7 @@ from mulin.core.workbench import Action
 
 
 def build_contest_actions(desk: ElectionDesk) -> dict[str, Action]:
-    """Return the actions to object to a result, rule on that and recount; for the higher body also to annul."""
+    """Return the staff actions on an election result: object, rule, recount and, for the higher body, annul."""
     state, group, higher = desk.file.state, _("异议和纠正"), may_oversee_election(desk.request.viewer, desk.file.row)
     hers = higher or not state.begun_on
     resting = not state.running and not state.cancelled

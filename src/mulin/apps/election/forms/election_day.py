@@ -152,7 +152,7 @@ class ReplaceTableMemberForm(StepForm):
     declared = _build_no_kin_declaration_field()
 
     def adapt_fields(self) -> None:
-        """Offer the occupied seats."""
+        """Offer the counting tables' current members as the ones to replace."""
         said = gettext("第 %(table)s 桌 %(role)s %(name)s")
         seats = [
             (str(one.uuid), said % {"table": one.table.order, "role": one.get_role_display(), "name": one.name})
@@ -200,14 +200,14 @@ class BallotEntryForm(BallotNumberForm):
             self.fields[post.key] = forms.CharField(label=label, max_length=60, required=False)
 
     def posts(self) -> Iterator[tuple[str, int, list[tuple[int, forms.BoundField, bool]]]]:
-        """Yield each post with its number of seats and its lines: ballot position, field, and whether struck."""
+        """Yield each office on the ballot with its seats and candidates: position, field, whether struck out."""
         lines = list(enumerate(self.vote.ballot.lines))
         for post in self.vote.posts:
             rows = [(n + 1, self[f"m{n}"], key in self.vote.ballot.struck) for n, (of, key) in lines if of == post.key]
             yield rules_text.get_post_title(self.file.state.rules, post.key), post.seats, rows
 
     def signs(self) -> list[tuple[str, str, str]]:
-        """Return each kind of mark with its button symbol and its name."""
+        """Return each kind of mark that a voter can make on a ballot, with its button symbol and its name."""
         return [(mark, sign, str(name)) for (mark, name), sign in zip(ballot_marks.MARKS.items(), "○×–?", strict=True)]
 
     def written(self) -> list[forms.BoundField]:

@@ -222,11 +222,11 @@ class NominationsForm(StepForm):
             )
 
     def pairs(self) -> list[list[forms.BoundField]]:
-        """Return the name and sex fields of each line."""
+        """Return each nominee's name field and sex field."""
         return [[self[name], self[f"{name}_woman"]] for name in self.lines]
 
     def others(self) -> list[forms.BoundField]:
-        """Return the fields that apply to all lines."""
+        """Return the form fields that apply to all nominees."""
         return [self[name] for name in self.common]
 
     def clean(self) -> None:

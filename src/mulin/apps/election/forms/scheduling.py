@@ -100,7 +100,7 @@ class AnnounceResultForm(StepForm):
     )
 
     def adapt_fields(self) -> None:
-        """Ask about write-ins on a tenth of the ballots or with similar spellings, and for each signed sheet."""
+        """Add fields for write-ins with a tenth of the ballots or similar spellings, and for tally sheet photos."""
         vote, names = self.file.state.running, set()
         joins = []
         if vote:

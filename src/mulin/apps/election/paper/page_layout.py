@@ -24,7 +24,7 @@ def format_long_date(day: date) -> str:
 
 @dataclass
 class ElectionLetterhead:
-    """The shared data of an election's printouts: election, public URL, seat code URL, date and register day code."""
+    """The shared data of election printouts: election, public URL, counters' URL, date and daily check code."""
 
     file: ElectionFile
     link: str
@@ -34,7 +34,7 @@ class ElectionLetterhead:
 
     @cached_property
     def head(self) -> dict[str, Any]:
-        """Return the keyword arguments that every kind of sheet takes: community, phone, date and language."""
+        """Return the keyword arguments that every election printout takes: community, phone, date and language."""
         place = self.file.row.place
         return {
             "community": place.title,
@@ -57,13 +57,13 @@ class ElectionLetterhead:
         return Poster(kind=str(kind), title=str(row), blocks=blocks, dense=True, **self.head, **more)
 
     def build_record_sheet(self, title: object, blocks: Sequence[Block], **more: Any) -> Record:
-        """Build a sheet to fill in or to file."""
+        """Build an election printout that is to be filled in by hand or filed."""
         more.setdefault("standing", str(self.file.row))
         return Record(title=str(title), number=self.file.number, blocks=blocks, **self.head, **more)
 
     def build_list_sheet(
         self, title: object, columns: Sequence[Column], rows: list[list[str]], intro: list[str], **more: Any
     ) -> ListSheet:
-        """Build a sheet with a numbered list."""
+        """Build an election printout that holds a numbered list."""
         intro = [f"{self.file.row} {self.file.number}", *intro]
         return ListSheet(title=str(title), columns=columns, rows=rows, intro=intro, **self.head, **more)

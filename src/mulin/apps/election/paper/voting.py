@@ -35,7 +35,7 @@ BALLOTS_PER_FILE = 200  # ballots
 
 
 def build_election_ballots(frame: ElectionLetterhead, first: int) -> list[ElectionBallot]:
-    """Build the running vote's ballots from stub `first` on; withdrawn names stay, so all ballots are alike."""
+    """Build the running vote's ballots from a given stub number on; withdrawn names stay, so all look alike."""
     file, vote = frame.file, frame.file.state.running
     if vote is None or first < 1:
         return []

@@ -143,7 +143,7 @@ class CandidateResultRow:
 
     @property
     def view_box(self) -> str:
-        """Return the SVG viewBox for `strokes`, the same for every name in a vote."""
+        """Return the SVG viewBox of a candidate's tally marks, the same for every name in a vote."""
         return f"0 0 {GLYPH * ACROSS * self.stacked} {GLYPH * self.stacked}"
 
     @property
@@ -182,7 +182,7 @@ class VoteReport:
 
     @property
     def papers(self) -> str:
-        """Describe the ballots printed, issued and returned; a recommendation, open to all, omits the electorate."""
+        """Describe the ballots printed, issued and returned; an open recommendation round omits the voter total."""
         vote = self.vote
         said = _("印 %(printed)s 张，发出 %(issued)s 张，写坏 %(spoiled)s 张，剩下 %(left)s 张；收回 %(returned)s 张。")
         due = "" if vote.recommending else _("有选举权的 %(due)s 位；") % {"due": vote.due}
@@ -195,7 +195,7 @@ class VoteReport:
 
     @property
     def piles(self) -> list[tuple[TableGroupTotals, list[tuple[str, tally.Line]]]]:
-        """Return each published group of tables with its totals, name by name."""
+        """Return each published group of counting tables with its vote totals per candidate."""
         rows = [(f"{post.title} {row.name}", row) for post in self.posts for row in post.rows]
         return [(pile, [(name, row.piles[at]) for name, row in rows]) for at, pile in enumerate(self.vote.piles)]
 

@@ -132,7 +132,7 @@ def _hash_canonical_json(*parts: Any) -> str:
 
 
 def compute_spelling_digest(name: str) -> str:
-    """Return the digest that an entry stores instead of a write-in spelling counted for another name."""
+    """Return the hash that the register stores instead of a write-in spelling counted for another name."""
     return _hash_canonical_json(build_name_key(name))
 
 

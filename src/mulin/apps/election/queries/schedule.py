@@ -98,7 +98,7 @@ def build_election_plan(file: ElectionFile) -> ElectionPlan:
 
 @dataclass(frozen=True)
 class ElectionCalendarRow:
-    """A date in an election's calendar; `notice` must be posted by then, and `hung` is when it was."""
+    """A date in an election's calendar, with the notice to post by then and when that was posted."""
 
     day: date
     title: str

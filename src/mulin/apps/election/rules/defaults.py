@@ -27,7 +27,7 @@ TITLES = {
 
 @dataclass(frozen=True)
 class ElectionRules:
-    """One dated version of an election's rules; a figure not in `sources` is a custom that a place may change.
+    """One dated version of an election's rules; a value with no legal source is a custom a place may change.
 
     `base` says of whom the majority is counted: those who `voted`, or all `entitled`. `second` is the least
     share of the ballots in a further vote; without it the first majority applies again. `surplus` is the
@@ -104,11 +104,11 @@ class ElectionRules:
         )
 
     def get_legal_source(self, name: str) -> str:
-        """Return the legal source of one figure, or `LOCAL` for a custom."""
+        """Return the law behind one election rule, or `LOCAL` if the rule is a local custom."""
         return self.sources.get(name, LOCAL)
 
     def facts(self) -> dict[str, Any]:
-        """Return the rules with their sources as an entry stores them, so an election needs no rules table."""
+        """Return the election rules and their legal sources for the register entry, so no rules table is needed."""
         made = {one.name: getattr(self, one.name) for one in fields(self)}
         if self.nomination == "named":  # as earlier releases wrote them
             del made["nomination"]

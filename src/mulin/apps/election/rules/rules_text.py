@@ -152,7 +152,7 @@ def _describe_each_rule(rules: ElectionRules) -> dict[str, str]:
 
 
 def list_rule_figures(rules: ElectionRules) -> Iterator[ProcedureFigure]:
-    """Yield every rule of this kind of election, in words and with its source."""
+    """Yield every rule of this kind of election, in words and with its legal source."""
     words = _describe_each_rule(rules)
     for name, title in LABELS.items():
         if words.get(name):
@@ -168,7 +168,7 @@ def list_rule_figures(rules: ElectionRules) -> Iterator[ProcedureFigure]:
 
 
 def get_rule_figure(rules: ElectionRules, name: str) -> ProcedureFigure:
-    """Return one election rule by name, in words and with its source."""
+    """Return one election rule by name, in words and with its legal source."""
     return next(one for one in list_rule_figures(rules) if one.name == name)
 
 

@@ -62,7 +62,7 @@ class Objection:
 
 @dataclass(frozen=True)
 class SetAside:
-    """The reason why a counted vote no longer stands: recount, annulled, or follows (an earlier recount)."""
+    """The reason why a counted vote is invalid: it was recounted, annulled, or depended on a recounted vote."""
 
     kind: str
     body: str
@@ -204,7 +204,7 @@ class ElectionState:
 
     @property
     def changes(self) -> int:
-        """Return the number of votes set aside plus the number of candidates withdrawn."""
+        """Return the number of invalidated voting rounds plus the number of candidates withdrawn."""
         gone = sum(bool(one.withdrawn) for one in self.runners.values())
         return gone + sum(bool(vote.set_aside) for vote in self.votes)
 

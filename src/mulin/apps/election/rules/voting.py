@@ -91,7 +91,7 @@ def _require_ballots_accounted_for(vote: Vote) -> None:
 
 
 def apply_box_opened(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
-    """Record the numbers of an opened box's still folded ballots, correctable until there is a result."""
+    """Record how many ballots an opened box holds, before they are read; correctable until there is a result."""
     vote, box = get_running_vote(state, "voting", "counting"), fact["box"]
     require(box in (vote.boxes if vote.recounts else state.boxes), _("没有这个票箱。"))
     require(vote.recommending or to_local_date(at) >= state.day, _("还没到选举日。"))

@@ -123,7 +123,7 @@ def _parse_ballot_number(text: str) -> int:
 
 
 def _build_live_seat_context(seat: Seat, file: ElectionFile, vote: Vote) -> dict[str, Any]:
-    """Return the context of a seat page's self-refreshing part; a changed `layout` reloads the whole page."""
+    """Return the context of a counting page's self-refreshing part; a changed `layout` reloads the page."""
     (progress,) = count.list_table_progress(file, vote, seat.table.order)
     waiting = count.list_disputed_ballots(table=seat.table)[:SHOWN] if progress.disputed else []
     judges = seat.role == Seat.Role.SCRUTINEER
@@ -244,7 +244,7 @@ def _serve_ballot_form(request: Request, row: Seat, file: ElectionFile, vote: Vo
 
 @declare_page_access(everybody=True)
 def show_seat_status(request: Request, uuid: UUID) -> HttpResponse:
-    """Return whether this device still holds a counting seat, which its outbox checks before sending."""
+    """Return whether a device is still signed in at a counting table; asked before sending queued ballots."""
     answer = JsonResponse(
         {"owner": str(uuid), "token": get_token(request)} if _find_device_seat(request, uuid) else {"owner": ""}
     )

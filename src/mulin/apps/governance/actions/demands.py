@@ -96,7 +96,10 @@ def withdraw_demand_signature(*, number: str, person: Person, by: Viewer, now: d
 
 
 def stop_meeting_demand(*, number: str, reason: str, by: Viewer, now: datetime) -> None:
-    """Stop an abusive demand and erase its topic; only the sub-district office may, as it addresses the committee."""
+    """Stop an abusive petition for a meeting and erase its topic; only the sub-district office may do so.
+
+    The committee may not, because the petition is addressed to it.
+    """
     with write_to_register(by=by, now=now) as writer:
         demand = lock_governance_record(Demand, number)
         require_permission_at(by, "office.see", demand.place.path)

@@ -33,7 +33,7 @@ _NUMBER = re.compile(r"[A-Za-z0-9]+-\d{4}-\d+-\w", re.ASCII)
 
 
 def _clean_mandate_source(text: str, place: Place, starts_on: date) -> str:
-    """Validate a mandate's source: free text for a paper record, or a resolution of this community's assembly."""
+    """Validate what authorised a mandate: a paper record (free text) or this community's assembly resolution."""
     written = _NUMBER.search(parsing.normalize_input(text))
     if written is None:
         return clean_required_line(text, 120, _("请写授权记在哪里。"))
@@ -117,7 +117,7 @@ def classify_item_with_mandate(
     party_record: str = "",
     key: str = "",
 ) -> None:
-    """Set an agenda item's subject and the party organisation's prior discussion, attaching any valid mandate."""
+    """Set an agenda item's topic category and prior party discussion, and attach any mandate that covers it."""
     with write_to_register(by=by, now=now):
         with meeting_transaction(number, by=by, now=now) as held:
             mandate = _find_covering_mandate(held.meeting, subject, now)

@@ -28,7 +28,7 @@ def lock_governance_record(model: type[Row], number: str) -> Row:
 
 
 def save_governance_record(writer: RegisterWriter, row: Registered, verb: str, state: str) -> None:
-    """Save a row, write its facts as a register entry and update its thread's state."""
+    """Save a demand, mandate or appraisal, write its data as a register entry and update its thread's state."""
     row.save()
     writer.add_entry(row.thread, verb, row.facts())
     writer.update_thread(row.thread, state=state)

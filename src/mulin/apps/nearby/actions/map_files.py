@@ -51,7 +51,7 @@ FILE_ERROR_MESSAGES: dict[str, Text] = {
 
 
 def build_map_job_key(row: MapFile) -> str:
-    """Return the key of the job for the latest requested reading of a map file."""
+    """Return the key of the background job for the latest request to parse a map file."""
     return f"{JOB}:{row.uuid}:{row.readings}"
 
 
@@ -97,7 +97,7 @@ def reclip_map_file(*, row: MapFile, where: str, radius_km: int, by: Viewer, now
 
 
 def adopt_map(*, row: MapFile, by: Viewer, now: datetime, based_on: int | None = None) -> None:
-    """Start using a previewed map, unless it is in use already; `based_on` is the reading previewed."""
+    """Start using a previewed map, unless it is in use already; `based_on` identifies the preview seen."""
     require_permission_at(by, SET_RULES_PERMISSION, row.place_path)
     with map_transaction(row.place_path, by=by, now=now) as acts:
         held = lock_row_or_404(MapFile, pk=row.pk)

@@ -19,7 +19,7 @@ TITLE = gettext_noop("十分钟生活圈")
 
 @contextmanager
 def map_transaction(path: str, *, by: Viewer, now: datetime, moves: bool = True) -> Iterator[PlaceEntryWriter]:
-    """Open a register transaction on the map thread of a path's community; `moves` renews the map version."""
+    """Open a register transaction for a community's map; with `moves`, the map gets a new version."""
     with write_place_entries(get_community_path(path), kind=KIND, title=TITLE, by=by, now=now, public=True) as acts:
         yield acts
         if moves:

@@ -95,7 +95,7 @@ def _apply_study_transition(writer: RegisterWriter, study: Study, to: str, **fac
 
 
 def compute_study(*, number: str, now: datetime) -> Study:
-    """Compute a study's plan and store it with its proof; an existing result is kept."""
+    """Compute a facility siting study's plan and store it with its proof; an existing result is kept."""
     study = Study.objects.select_related("thread", "place").get(thread__number=number)
     # The search below runs outside the transaction, so the state is checked again under the lock.
     if study.thread.state != rules.ASKED:
@@ -116,7 +116,7 @@ def compute_study(*, number: str, now: datetime) -> Study:
 
 
 def _solve_study(study: Study, known: WalkingMap, behind: siting.Ints) -> tuple[dict[str, Any], bytes, dict[str, Any]]:
-    """Return a study's result, the data that proves it, and the payload for its register entry."""
+    """Return a siting study's result, the data that proves it, and the payload for its register entry."""
     asked = json.loads(study.asked)
     if study.thread.kind == rules.ROOMS:
         answer, data = room_plans.compute_room_plan(
@@ -129,7 +129,7 @@ def _solve_study(study: Study, known: WalkingMap, behind: siting.Ints) -> tuple[
 
 
 def publish_study(*, number: str, by: Viewer, now: datetime) -> Study:
-    """Make a study public; a second call does nothing."""
+    """Make a facility siting study public; a second call does nothing."""
     with write_to_register(by=by, now=now) as writer:
         study = _lock_study(number)
         if not by.can(PUBLISH_PERMISSION, study.place_path):

@@ -59,7 +59,7 @@ def serve_clickable_map(request: Request) -> HttpResponse:
 
 
 def build_overview_link() -> Link:
-    """Return the link to the staff overview of the walking circle."""
+    """Return the link to the staff overview of services within a ten-minute walk."""
     return Link(_("十分钟生活圈"), reverse("nearby:overview"))
 
 

@@ -26,7 +26,7 @@ from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error
 
 
 def _prefill_from_priorities(taking: PrioritySourceForm, viewer: Viewer) -> tuple[dict[str, Any], list[str]]:
-    """Return initial room wishes from a survey or meeting result, and its options that are not rooms."""
+    """Return the wanted rooms from a survey or meeting result, and that result's options that are not rooms."""
     if taking.is_valid():
         with refusal_as_form_error(taking, "number"):
             number = taking.cleaned_data["number"]

@@ -229,7 +229,7 @@ def _build_study_actions(viewer: Viewer, row: Study) -> dict[str, Action]:
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
 def show_study_record(request: Request, number: str) -> HttpResponse:
-    """Show a study's result and its actions to staff."""
+    """Show a facility siting study's result and its actions to staff."""
     viewer, row = request.viewer, _get_staff_study_or_404(request, number)
     actions = _build_study_actions(viewer, row) if viewer.can_somewhere(siting.PUBLISH_PERMISSION) else {}
     links = [Link(_("打印测算报告"), reverse("nearby:dossier", args=[number]), "printer")] if row.answer else []
@@ -238,7 +238,7 @@ def show_study_record(request: Request, number: str) -> HttpResponse:
 
 
 def _list_meetings_for_agenda(viewer: Viewer, row: Study) -> QuerySet[Meeting]:
-    """Return the upcoming meetings of a study's place that do not have the study on their agenda."""
+    """Return the upcoming meetings of a siting study's place that do not have the study on their agenda."""
     coming = Meeting.objects.filter(
         viewer.build_scope_filter(siting.PUBLISH_PERMISSION), place_path__startswith=row.place_path
     )
@@ -252,7 +252,7 @@ def _list_meetings_for_agenda(viewer: Viewer, row: Study) -> QuerySet[Meeting]:
 
 @declare_page_access(verb=siting.PUBLISH_PERMISSION, post=True)
 def serve_study_action(request: Request, number: str, name: str) -> HttpResponse:
-    """Serve one action of a study's staff page at its own URL."""
+    """Serve one action of a siting study's staff page at its own URL."""
     row = _get_staff_study_or_404(request, number)
     return serve_action(request, _build_study_record(row), _build_study_actions(request.viewer, row)[name])
 

@@ -102,7 +102,7 @@ class CentreForm(TokenForm):
 
     @property
     def facts(self) -> list[forms.BoundField]:
-        """Return the visible fields other than the rooms."""
+        """Return the community centre form's visible fields, except those for choosing rooms."""
         return [field for field in self.visible_fields() if field.name not in ROOMS]
 
     @property
@@ -138,7 +138,7 @@ class PrioritySourceForm(forms.Form):
 
 
 class AgendaForm(TokenForm):
-    """The form that chooses the meeting whose agenda a study is added to."""
+    """The form for choosing the meeting on whose agenda a facility siting study is put."""
 
     meeting = forms.ChoiceField(label=_("会议"))
 
@@ -152,7 +152,7 @@ class AgendaForm(TokenForm):
 
 
 class StudyConstraintForm(TokenForm):
-    """The form that adds one constraint to a study's question."""
+    """The form that adds one constraint to the input of a facility siting study."""
 
     site = forms.RegexField(r"[\w./-]+|-?\d+,-?\d+", max_length=120, widget=forms.HiddenInput)  # or what moves away
     change = forms.ChoiceField(choices=[("must", ""), ("never", ""), ("gone", "")], widget=forms.HiddenInput)

@@ -133,7 +133,7 @@ class Study(models.Model):
 
 
 class MapFile(models.Model):
-    """An uploaded map file, which is in use only once it has a `survey`.
+    """An uploaded map file, which is in use only once it is linked to a walking network (`survey`).
 
     `data` holds the clipped paths in a survey's format, `settlements` the place names among them as JSON.
     `where` is the sub-district's location as entered: a name or a point in WGS-84.

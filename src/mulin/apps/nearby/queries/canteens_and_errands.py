@@ -35,7 +35,7 @@ class FacilityHours:
 
 @dataclass(frozen=True)
 class ErrandPapers:
-    """An errand, and the counters that ask for exactly these papers."""
+    """An errand, and the service counters that ask for exactly these documents."""
 
     title: str
     to_bring: tuple[str, ...]
@@ -70,7 +70,7 @@ def list_canteens(home: str, now: datetime) -> list[FacilityHours]:
 
 
 def list_errand_papers(home: str, now: datetime) -> list[ErrandPapers]:
-    """Return each errand with its papers, once for every distinct list of papers that counters ask for."""
+    """Return each errand with the documents to bring, once per distinct list that service counters ask for."""
     errands: dict[Facility, list[Errand]] = {}
     for row in Errand.objects.filter(facility__in=list_current_facilities(now)).select_related("facility"):
         errands.setdefault(row.facility, []).append(row)

@@ -19,7 +19,7 @@ from mulin.engines import reach
 
 @dataclass(frozen=True)
 class CorrectionEffect:
-    """The path that roadworks would close, and each need's shortfall before and after a map correction."""
+    """The path that roadworks would close, and the people unserved before and after a map correction."""
 
     way: str
     metres: int
@@ -27,7 +27,7 @@ class CorrectionEffect:
 
 
 def preview_map_correction(known: WalkingMap, mark: WayEdit, *, now: datetime) -> CorrectionEffect:
-    """Simulate an unsaved correction: a ramp for wheelchairs, the rest at an older pace, a gate as shut."""
+    """Simulate an unsaved map correction: a ramp for wheelchairs, others for older walkers, timed gates shut."""
     edit = convert_way_edit(mark)
     ramp = isinstance(edit, reach.Ramp)
     after = preview_way_edit(known, edit)

@@ -23,24 +23,24 @@ Ints = NDArray[np.int64]
 
 @dataclass(frozen=True)
 class Coverage:
-    """The needs within a ten-minute walk summed over people, as two integers to avoid rounding."""
+    """The kinds of service within a ten-minute walk, summed over people, as two integers to avoid rounding."""
 
     needs: int
     people: int
 
     @property
     def tenths(self) -> int:
-        """Return the average number of reachable needs per person, in tenths."""
+        """Return the average number of kinds of service within walking reach per person, in tenths."""
         return 10 * self.needs // self.people if self.people else 0
 
     @property
     def text(self) -> str:
-        """Return the average as text such as 5.4, or a dash where nobody lives."""
+        """Return the average number of reachable services as text such as 5.4, or a dash where nobody lives."""
         return f"{self.tenths // 10}.{self.tenths % 10}" if self.people else "—"
 
 
 def count_reachable_needs(known: WalkingTimes) -> Ints:
-    """Count, for each building, the counted needs within a ten-minute walk."""
+    """Count, for each building, the scored kinds of service (needs) within a ten-minute walk."""
     counted = [column for column, need in enumerate(known.ground.needs) if need.counts]
     seconds = known.doors[0][:, counted]
     found: Ints = ((seconds >= 0) & (seconds <= WALK_LIMIT_SECONDS)).sum(axis=1)

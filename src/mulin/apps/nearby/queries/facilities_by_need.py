@@ -14,7 +14,7 @@ from mulin.core.records.days import to_local_date
 
 
 class NeedFacilities(NamedTuple):
-    """A need and the facilities that meet it."""
+    """A kind of everyday service (need) and the facilities that provide it."""
 
     need: Need
     openings: list[FacilityHours]

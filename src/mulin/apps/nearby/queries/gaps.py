@@ -21,7 +21,7 @@ Ints = NDArray[np.int64]
 
 @dataclass(frozen=True)
 class NeedShortfall:
-    """The number of people who cannot walk to a need within ten minutes, out of a total."""
+    """The number of people who cannot walk to a kind of service within ten minutes, out of a total."""
 
     need: Need
     people: int
@@ -35,7 +35,7 @@ class NeedShortfall:
 
 @dataclass(frozen=True)
 class ServiceGap:
-    """The buildings of one compound that lack a need.
+    """The buildings of one residential compound that lack a kind of service within a ten-minute walk.
 
     `nearest` and `farthest` are walking minutes, None beyond the search limit; `straight_m` is the
     straight-line distance.
@@ -61,7 +61,7 @@ def select_buildings_within(known: WalkingTimes, paths: Sequence[str]) -> NDArra
 
 
 def compute_need_shortfalls(known: WalkingTimes, people: Ints, paths: Sequence[str]) -> list[NeedShortfall]:
-    """Count, for each counted need, the people under the given paths who cannot walk to it in time."""
+    """Count, per scored kind of service, the people in the given places who cannot walk to it in time."""
     weights = people.sum(axis=1) * select_buildings_within(known, paths)
     found = reach.circle(known.doors[0], weights, WALK_LIMIT_SECONDS)
     return [
@@ -72,7 +72,7 @@ def compute_need_shortfalls(known: WalkingTimes, people: Ints, paths: Sequence[s
 
 
 def find_service_gaps(known: WalkingTimes, people: Ints, paths: Sequence[str], need: str) -> list[ServiceGap]:
-    """Return the compounds under the given paths with buildings that lack a need, most people first."""
+    """Return the compounds in the given places with buildings that lack a service, most people first."""
     column = next(number for number, one in enumerate(known.ground.needs) if one.code == need)
     seconds = known.doors[0][:, column]
     straight = _compute_straight_distances(known, need)

@@ -108,7 +108,7 @@ def measure_map_extent(raw: reach.RawWays) -> Box:
 
 
 def clip_map_to_area(path: Path, settlements: Sequence[Settlement], *, where: str, radius_km: int) -> reach.RawWays:
-    """Read the paths around `where`, else around known points, else a small file whole, else by name.
+    """Read a map's paths around a given location, else known points, else a small file whole, else by name.
 
     Raises
     ------

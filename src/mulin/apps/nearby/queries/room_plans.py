@@ -119,7 +119,7 @@ def _pack_room_plan(
 
 
 def is_room_plan_valid(data: bytes, told: str) -> bool:
-    """Return whether a room plan has the register's code and is feasible; optimality rests on HiGHS."""
+    """Return whether a room plan matches its check code and is feasible; optimality is left to the solver."""
     if siting_proof.compute_proof_code(data) != told:
         return False
     found = json.loads(data)

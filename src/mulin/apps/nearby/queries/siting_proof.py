@@ -32,7 +32,10 @@ class SiteSwap:
 
 @dataclass(frozen=True)
 class SitingProblem:
-    """A siting problem: (doors, sites) seconds capped by existing facilities, residents, required sites."""
+    """A facility siting problem: walking seconds from each door to each site, residents, required sites.
+
+    The seconds are capped by the walk to the existing facilities.
+    """
 
     aim: str
     count: int
@@ -48,7 +51,7 @@ class SitingProblem:
         return self.weight @ ((seconds > WALK_LIMIT_SECONDS) if self.aim == WITHIN else seconds)
 
     def to_comparable_value(self, value: int) -> int:
-        """Convert an objective to the figure people compare: for ten-minute coverage, the residents covered."""
+        """Convert the solver's objective value to the figure shown: for ten-minute coverage, residents covered."""
         return int(self.weight.sum()) - value if self.aim == WITHIN else value
 
     def list_site_swaps(self, chosen: Sequence[int]) -> list[SiteSwap]:

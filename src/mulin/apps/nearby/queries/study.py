@@ -21,7 +21,7 @@ from mulin.core.places.walking_network import load_walking_map
 
 
 def attach_study_titles(rows: Iterable[Study]) -> list[tuple[Study, str]]:
-    """Pair each study with its title in the visitor's language."""
+    """Pair each facility siting study with its title in the visitor's language."""
     called = {need.code: need.title for need in Need.objects.order_by("starts_on")}
 
     def format_study_title(row: Study) -> str:
@@ -34,7 +34,7 @@ def attach_study_titles(rows: Iterable[Study]) -> list[tuple[Study, str]]:
 
 
 def is_study_proof_valid(study: Study) -> bool:
-    """Return whether a study's proof matches its check code and still verifies."""
+    """Return whether a siting study's stored proof matches its check code and still verifies."""
     if study.thread.kind == rules.ROOMS:
         return room_plans.is_room_plan_valid(bytes(study.proof), study.code)
     return siting_proof.is_siting_proof_valid(bytes(study.proof), study.code)

@@ -22,7 +22,7 @@ MAP_HALF_WIDTH_M = 700  # of the map, to each side of the centre
 
 
 def convert_figures_to_minutes(found: Mapping[str, int] | None) -> dict[str, Any] | None:
-    """Convert walking figures to whole minutes; `far` means somebody cannot get there at all."""
+    """Convert walking time statistics to whole minutes; `far` means somebody cannot reach the facility at all."""
     if found is None:
         return None
     longest = found["longest"]

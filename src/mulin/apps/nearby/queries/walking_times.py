@@ -24,7 +24,7 @@ from mulin.engines.reach.nearest import round_up_to_seconds
 
 @dataclass(frozen=True)
 class WalkingTimes:
-    """The nearest facility of every need from everywhere at one pace; `numbers` indexes them by need."""
+    """The nearest facility of each kind from everywhere at one walking pace; `numbers` indexes them by kind."""
 
     ground: WalkingMap
     reach: reach.Reach
@@ -37,13 +37,13 @@ class WalkingTimes:
         return round_up_to_seconds(time), which
 
     def get_facility(self, need: str, which: int) -> Facility:
-        """Return the facility of a need with the given index."""
+        """Return the facility with the given index among those of one kind of service."""
         return self.ground.facilities[self.numbers[need][which]]
 
 
 @dataclass(frozen=True)
 class NearestFacility:
-    """The nearest facility of one need, with the walking time to it.
+    """The nearest facility for one kind of service, with the walking time to it.
 
     `seconds` is -1 beyond `SEARCH_LIMIT_SECONDS`; `at` is the facility's index. `unplaced` is set where none lies
     within ten minutes, but the community has one without coordinates that might.

@@ -31,7 +31,7 @@ class ProposedGate:
 
 
 def simulate_new_gate(known: WalkingTimes, people: Ints, gap: ServiceGap, need: str) -> ProposedGate | None:
-    """Simulate the shortest passage from a gap's buildings to a need; None if too far or it helps nobody."""
+    """Simulate the shortest new passage from unserved buildings to a service; None if too far or useless."""
     ground = known.ground
     numbers = known.numbers[need]
     if not gap.walled or not numbers:

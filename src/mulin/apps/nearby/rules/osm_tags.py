@@ -34,7 +34,7 @@ _NON_RESIDENTIAL = frozenset(
 
 
 def get_need_from_tags(tags: Mapping[str, str]) -> str:
-    """Return the code of the need that OpenStreetMap tags describe; empty if none, or if it is private.
+    """Return the kind of service (need) that OpenStreetMap tags describe; empty if none or if private.
 
     >>> get_need_from_tags({"amenity": "pharmacy"})
     'pharmacy'

@@ -82,12 +82,12 @@ class RoomPlanQuestion:
     source: str = ""  # where the wishes were said: a survey, a meeting
 
     def to_dict(self) -> dict[str, Any]:
-        """Return the question as the dictionary stored in the register."""
+        """Return the room plan's input as the dictionary stored in the register."""
         return {**asdict(self), "at": list(self.at), "wishes": dict(self.wishes)}
 
 
 def parse_room_plan_question(plain: dict[str, Any]) -> RoomPlanQuestion:
-    """Build a room plan's question from its stored dictionary.
+    """Build the input of a community centre's room plan from its stored dictionary.
 
     >>> asked = RoomPlanQuestion(5000, (1200000000, 300000000), (("reading", FIRST),))
     >>> parse_room_plan_question(asked.to_dict()) == asked
@@ -98,7 +98,7 @@ def parse_room_plan_question(plain: dict[str, Any]) -> RoomPlanQuestion:
 
 
 def require_valid_room_question(asked: RoomPlanQuestion) -> None:
-    """Refuse a room plan's question with an impossible area or population, or without any room."""
+    """Refuse a room plan's input with an impossible area or population, or without any room."""
     require(LEAST_M2 <= asked.area_m2 <= MOST_M2, _("面积请写 100 到 30000 平方米。"))
     require(0 <= asked.people <= MOST_PEOPLE, _("住的人数请写到一百万为止。"))
     require(any(wish for code, wish in asked.wishes if code in ROOMS), _("至少要有一种房间。"))

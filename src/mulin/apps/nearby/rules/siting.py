@@ -55,12 +55,12 @@ class SitingQuestion:
     gone: tuple[str, ...] = ()
 
     def to_dict(self) -> dict[str, Any]:
-        """Return the question as the dictionary stored in the register."""
+        """Return the siting study's input as the dictionary stored in the register."""
         return {name: list(value) if isinstance(value, tuple) else value for name, value in asdict(self).items()}
 
 
 def parse_siting_question(plain: dict[str, Any]) -> SitingQuestion:
-    """Build a siting question from its stored dictionary.
+    """Build the input of a facility siting study from its stored dictionary.
 
     >>> asked = SitingQuestion("canteen", must=("BG/GH/3/",))
     >>> parse_siting_question(asked.to_dict()) == asked
@@ -74,7 +74,7 @@ def parse_siting_question(plain: dict[str, Any]) -> SitingQuestion:
 
 
 def require_valid_siting_question(asked: SitingQuestion) -> None:
-    """Refuse a siting question with unknown options or contradictory constraints."""
+    """Refuse a siting study's input with unknown options or contradictory constraints."""
     require(
         asked.aim in OBJECTIVES and asked.who in TARGET_GROUPS and asked.pace in PACES,
         _("请选为了谁、按谁的脚步、要怎样算好。"),

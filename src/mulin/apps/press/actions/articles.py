@@ -170,7 +170,7 @@ def correct_article(
 
 
 def mark_article_unreviewed(article: Article, refs: Collection[str], now: datetime) -> None:
-    """Mark public content as seen only by the given people; a colleague must review it the same day."""
+    """Mark a published article as checked only by the given people; a colleague must review it the same day."""
     article.unreviewed_by = " ".join(sorted({*article.unreviewed_by.split(), *refs}))
     article.unreviewed_at = article.unreviewed_at or now
     article.save(update_fields=["unreviewed_by", "unreviewed_at"])

@@ -18,6 +18,6 @@ TITLE = gettext_noop("社区的样子")
 
 @contextmanager
 def branding_transaction(path: str, *, by: Viewer, now: datetime) -> Iterator[PlaceEntryWriter]:
-    """Open a register transaction on the branding thread of the community that contains a place path."""
+    """Open a register transaction for the logo, home photo and signs of the community containing a place."""
     with write_place_entries(get_community_path(path), kind=KIND, title=TITLE, by=by, now=now, public=True) as acts:
         yield acts

@@ -104,7 +104,7 @@ def create_issue(
 
 
 def sync_issue_slots(issue: Issue, pieces: list[news.Story]) -> None:
-    """Create or update a slot for each piece offered to an issue, keeping the editors' decisions."""
+    """Create or update the record (slot) of each story offered to a newspaper issue, keeping editors' choices."""
     known = {slot.key: slot for slot in issue.slots.all()}
     fresh = []
     for piece in pieces:
@@ -307,7 +307,7 @@ def replace_page_images(issue: Issue, pictures: list[bytes]) -> None:
 
 
 def _record_slot_placement(issue: Issue, pages: dict[str, int], dropped: list[DroppedStory]) -> None:
-    """Store on each slot the page its piece is on, or the reason it was left out."""
+    """Store for each newspaper story the page it is on, or the reason it was left out."""
     reasons = {one.key: one.reason for one in dropped}
     slots = list(issue.slots.all())
     for slot in slots:

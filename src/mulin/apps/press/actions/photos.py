@@ -72,7 +72,7 @@ def _get_article_uuid(photo: Photo) -> UUID:
 def record_people_on_photo(
     *, issue: Issue, key: str, people: str, shown: Sequence[Person], by: Viewer, now: datetime
 ) -> Photo:
-    """Record who is on a photo that a newspaper piece took from its matter; earlier names are kept."""
+    """Record who is on a photo that a newspaper story took from the case it reports; earlier names are kept."""
     gate.require_permission(by, PUBLISH, issue)
     _require_pictured_people_named(people, shown)
     taken = [piece.photo.file for piece in issue.pieces if piece.key == key and piece.photo]

@@ -49,7 +49,7 @@ def get_readable_voice_thread(number: str, by: Viewer) -> Thread:
 def create_praise_article(
     *, voice: str, person: Person, said: ArticleContent, by: Viewer, now: datetime, key: str = ""
 ) -> Article:
-    """Create a draft article about a person who was praised in a voice."""
+    """Create a draft article about a person who was praised in a resident's message (voice)."""
     thread = get_readable_voice_thread(voice, by)
     require(thread.state not in CLOSED_VOICE_STATES, _("这条诉求已经收回了，不能再写成文章。"))
     require(by.person != str(person.uuid), _("表扬的是您本人，请别的同事来写。"))

@@ -119,7 +119,7 @@ def _recall_printed_issue(issue: Issue, now: datetime) -> None:
 
 
 def reprint_issue(*, uuid: UUID, pages: int, now: datetime) -> None:
-    """Make new files for a recalled issue, unless it has files by then or was recalled again."""
+    """Make new files for a recalled newspaper issue, unless it has files by then or was recalled again."""
     issue = Issue.objects.select_related("place").get(uuid=uuid)
     then, content = issue.laid_at or now, issue.content
     paper, layout = queries.build_masthead(issue, then), _redo_printed_layout(issue, pages, then)

@@ -30,7 +30,7 @@ THREAD = "method"
 
 
 def _open_method_thread(writer: RegisterWriter, method: Method, verb: str, payload: dict[str, Any]) -> Method:
-    """Open a new method's thread, save the method and write its first register entry."""
+    """Open a new working method's thread, save the method and write its first register entry."""
     method.place_path, method.state = method.place.path, rules.compute_next_method_state("", verb)
     method.thread = writer.open_thread(
         kind=THREAD,
@@ -47,7 +47,7 @@ def _open_method_thread(writer: RegisterWriter, method: Method, verb: str, paylo
 
 
 def _apply_method_transition(writer: RegisterWriter, method: Method, verb: str, payload: dict[str, Any]) -> None:
-    """Write a register entry for a method and update the state of the method and its thread."""
+    """Write a register entry for a working method and update the state of the method and its thread."""
     method.state = rules.compute_next_method_state(method.state, verb)
     writer.add_entry(method.thread, verb, payload)
     method.save()
@@ -63,7 +63,7 @@ def _get_method_by_number(number: str) -> Method:
 
 
 def create_method(*, card: MethodCard, place: Place, by: Viewer, now: datetime, key: str = "") -> Method:
-    """Create a working method as a draft that the public cannot see yet."""
+    """Create a working method (a write-up of a good practice) as a draft that the public cannot see yet."""
     require_permission_at(by, WRITE, place.path)
     rules.require_valid_card(card)
     with write_to_register(by=by, now=now) as writer:
@@ -106,7 +106,7 @@ def lock_method(number: str, by: Viewer, verb: str) -> Method:
 
 
 def update_method(*, number: str, card: MethodCard, based_on: int, by: Viewer, now: datetime) -> Method:
-    """Save a working method's card; if it is public, record the new revision in the register.
+    """Save a working method's description; if it is public, record the new revision in the register.
 
     Raises
     ------
@@ -178,7 +178,7 @@ def _lock_existing_methods(sent: list[ExportedMethod]) -> list[Method]:
 def _store_imported_method(
     writer: RegisterWriter, sent: ExportedMethod, known: Method | None, above: Method | None, place: Place
 ) -> Method:
-    """Store one imported method if it is new or a later revision; never overwrite a local method."""
+    """Store an imported working method if it is new or a later revision; never overwrite a local one."""
     if known is not None and (not known.home or known.revision >= sent.revision):
         return known
     method = known or Method(uuid=sent.uuid, place=place, came_from=above)

@@ -266,7 +266,7 @@ def _build_issue_actions(request: Request, row: Issue) -> dict[str, Action]:
 
 @declare_page_access(verb=PUBLISH, post=True)
 def show_issue_record(request: Request, uuid: UUID) -> HttpResponse:
-    """Show an issue's pages and pieces to staff, and answer the page's polling during layout."""
+    """Show staff a newspaper issue's pages and pieces, and answer the browser's polling during layout."""
     row = _get_staff_issue_or_404(request, uuid)
     if request.headers.get("HX-Request") == "true":
         # The page polls while the layout job runs; once the job is done, htmx is told to reload.

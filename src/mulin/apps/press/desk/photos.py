@@ -27,7 +27,7 @@ from mulin.core.workbench import Action, serve_action
 
 
 def parse_people_on_photo(typed: str, viewer: Viewer) -> list[Person]:
-    """Resolve a typed list of names, each with its door where needed, to people."""
+    """Resolve the typed names of the people on a photo, with a flat's address where needed, to residents."""
     return [get_person_by_typed_text(name, viewer) for name in re.split(r"[、，,；;\n]+", typed) if name.strip()]
 
 

@@ -19,7 +19,7 @@ from mulin.core.workbench import Action, ActionSubject, serve_action
 
 @declare_page_access(verb=WRITE, post=True)
 def start_praise_article(request: Request, number: str) -> HttpResponse:
-    """Show the form that drafts a praise article from a voice; consent is recorded on the article."""
+    """Show the form that drafts an article from a resident's praise (voice); consent is recorded on it later."""
     viewer = request.viewer
     voice = praise.get_readable_voice_thread(number, viewer)
 

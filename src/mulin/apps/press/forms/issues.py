@@ -90,7 +90,7 @@ class SlotForm(forms.Form):
     )
 
     def __init__(self, *args: Any, slot: Slot, pages: int, pictured: bool = False, **kwargs: Any) -> None:
-        """Set up the fields; `pictured` means the piece has a matter's photo whose people must be named."""
+        """Set up a newspaper piece's fields; `pictured` means it has a matter's photo whose people must be named."""
         initial = {name: getattr(slot, name) for name in ("version", *PieceEdit.__dataclass_fields__)}
         shown = {"title": slot.offered, "deck": slot.offered_deck, "text": slot.offered_text}
         initial |= {name: initial[name] or offered for name, offered in shown.items()}
@@ -107,7 +107,7 @@ class SlotForm(forms.Form):
         self.fields["weight"].choices = [("", usual), *((n, n) for n in range(LEAD_WEIGHT, 0, -1))]  # type: ignore[attr-defined]
 
     def to_piece_edit(self) -> PieceEdit:
-        """Return the editor's decisions; a text left unchanged keeps following its source."""
+        """Return the editor's changes to a newspaper piece; unedited text still follows the original story."""
         said = {name: self.cleaned_data[name] for name in PieceEdit.__dataclass_fields__}
         for name in ("title", "deck", "text"):
             if name not in self.changed_data:

@@ -27,7 +27,7 @@ HEADING_LABELS = {
 
 
 class SignForm(forms.Form):
-    """The form for a street sign: its kind, position, the reader's heading and its destinations."""
+    """The form for a street sign: its kind, position, the direction its reader faces and its destinations."""
 
     key = TokenField(required=False)
     kind = forms.ChoiceField(label=_("类别"), choices=SignKind.choices, widget=forms.RadioSelect)

@@ -30,7 +30,7 @@ def _build_textarea_field(name: str, rows: int) -> forms.CharField:
 
 
 class MethodForm(forms.Form):
-    """The form for a working method; `why` is asked only for a copied one."""
+    """The form for a working method; the reason for changes (`why`) is asked only for a copied one."""
 
     title = forms.CharField(label=cast("str", PARTS["title"][0]), max_length=PARTS["title"][1])
     problem = _build_textarea_field("problem", 3)
@@ -63,11 +63,11 @@ class MethodForm(forms.Form):
 
     @staticmethod
     def build_initial_data(card: MethodCard, revision: int) -> dict[str, Any]:
-        """Return the form's initial data for a method's card."""
+        """Return the form's initial data from a working method's content (card)."""
         return {**card.to_dict(), "steps": "\n".join(card.steps), "based_on": revision}
 
     def to_method_card(self) -> MethodCard:
-        """Return the cleaned data as a method's card."""
+        """Return the cleaned data as a working method's content (card)."""
         said = self.cleaned_data
         steps = tuple(line.strip() for line in said["steps"].splitlines() if line.strip())
         parts = {name: " ".join(said.get(name, "").split()) for name in PARTS}

@@ -93,7 +93,7 @@ class Article(models.Model):
 
 
 class Praise(models.Model):
-    """The link from a praise article to the person praised and the voice it came from.
+    """The link from a praise article to the person praised and the resident's report (voice) it came from.
 
     `agreed_at` is set while the person's consent (`people.Consent`, whose subject is the article's
     number) is in force.

@@ -77,7 +77,7 @@ class Issue(models.Model):
 
     @property
     def noted(self) -> list[str]:
-        """Return the layout's remarks for the editor."""
+        """Return the remarks that the automatic page layout left for the issue's editor."""
         return list(json.loads(self.remarks))
 
     @property
@@ -92,7 +92,7 @@ class Issue(models.Model):
 
 
 class Slot(models.Model):
-    """A candidate piece for an issue with the editors' decisions; empty texts leave it as offered.
+    """A candidate story for a newspaper issue with the editors' changes; empty fields keep the original.
 
     `key` is that of the offer (`core.publications.news`); `offered…` is the latest offer, and `gone` says that it is
     no longer offered. `stands` is the page it is on, `why` the reason when it is on none. `written_by`
@@ -127,12 +127,12 @@ class Slot(models.Model):
 
     @property
     def heading(self) -> str:
-        """Return the piece's printed title on one line."""
+        """Return the newspaper piece's printed title on one line."""
         return (self.title or self.offered).replace("\n", "").replace("\r", "")
 
     @property
     def edit(self) -> PieceEdit:
-        """Return the editors' decisions about the piece as a `PieceEdit`."""
+        """Return the editors' changes to the newspaper piece as a `PieceEdit`."""
         return PieceEdit(**{name: getattr(self, name) for name in PieceEdit.__dataclass_fields__})
 
 

@@ -38,31 +38,31 @@ class Method(models.Model):
 
     @property
     def card(self) -> rules.MethodCard:
-        """Return the method's content as a card."""
+        """Return the working method's stored content, parsed into a `MethodCard`."""
         return rules.parse_method_card(json.loads(self.content))
 
     @property
     def original(self) -> rules.MethodCard | None:
-        """Return the source card as it was when copied, or None if the method is no copy."""
+        """Return the content of the original working method as it was when copied, or None if this is no copy."""
         return rules.parse_method_card(json.loads(self.copied)) if self.copied else None
 
     @property
     def figures(self) -> tuple[working_method_file.ExportedFigure, ...]:
-        """Return the figures that came with an imported method."""
+        """Return the statistics that came with a working method imported from another installation."""
         return tuple(working_method_file.ExportedFigure(**one) for one in json.loads(self.brought or "[]"))
 
     @property
     def whose(self) -> str:
-        """Return the name of the community or outside place that the method belongs to."""
+        """Return the name of the community or outside place that the working method belongs to."""
         return self.home or self.place.title
 
     @property
     def digest(self) -> str:
-        """Return the SHA-256 of the method's content, as recorded in its register entries."""
+        """Return the SHA-256 of the working method's content, as recorded in its register entries."""
         return hashlib.sha256(self.content.encode()).hexdigest()
 
     @property
     def address(self) -> str:
-        """Return the owner's name for other installations, with the sub-district's name before it."""
+        """Return the name of the working method's community for export, preceded by the sub-district's name."""
         whole = find_subdistrict()
         return self.home or (whole.name if whole and whole.pk != self.place_id else "") + self.place.name

@@ -24,7 +24,7 @@ FIGURE_CACHE_SECONDS, MAX_SECTIONS, MAX_RELATED_ARTICLES = 60, 12, 3
 
 @dataclass(frozen=True)
 class ComputedFigure:
-    """A live figure ready for display; `number` is None if it covers too few people or no longer exists."""
+    """An article's statistic ready for display; `number` is None if it covers too few people or is gone."""
 
     key: str
     title: str
@@ -47,7 +47,7 @@ class DisplayBlock:
 
 
 def compute_live_figure(block: LiveFigure) -> ComputedFigure:
-    """Compute the figure that an article block refers to, cached for a minute."""
+    """Compute the current value of a statistic embedded in an article, cached for a minute."""
     figure, (since, until) = figures.find_quotable_figure(block.figure), block.days
     key = f"mulin.press.{block.figure}.{block.place}.{block.since}.{block.until}"
     number, counted = None, None
@@ -100,7 +100,7 @@ def build_markup_vocabulary(here: str) -> MarkupVocabulary:
 
 
 def list_top_sections(rows: QuerySet[Article]) -> list[str]:
-    """Return the sections that some articles belong to, the fullest first."""
+    """Return the newspaper sections of the given articles, those with the most articles first."""
     named = dict(rows.exclude(section="").order_by().values_list("section").annotate(n=Count("pk")))
     return sorted(named, key=lambda section: (-named[section], section))[:MAX_SECTIONS]
 

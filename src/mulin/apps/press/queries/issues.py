@@ -54,7 +54,7 @@ def _find_last_sealed_day(now: datetime) -> Day | None:
 
 
 def _build_check_code_piece(now: datetime) -> Iterable[Story]:
-    """Yield the piece with the register's check code, with which readers can prove nothing was rewritten."""
+    """Yield the newspaper story with the register's check code, which proves that no record was rewritten."""
     sealed = _find_last_sealed_day(now)
     if sealed:
         yield Story(
@@ -72,7 +72,7 @@ def _build_check_code_piece(now: datetime) -> Iterable[Story]:
 
 
 def _build_corrections_piece(issue: Issue) -> Iterable[Story]:
-    """Yield the piece that prints the corrections made since the last issue."""
+    """Yield the newspaper story that prints the corrections made since the last issue."""
     rows = Correction.objects.filter(issue__place_path=issue.place_path, at__gt=issue.since).select_related("issue")
     lines = []
     for row in rows.order_by("pk"):
@@ -84,7 +84,7 @@ def _build_corrections_piece(issue: Issue) -> Iterable[Story]:
 
 
 def get_piece_photos(pieces: Sequence[Story]) -> dict[str, PiecePhoto]:
-    """Return the pieces' publicly visible photos, keyed by file UUID."""
+    """Return the publicly visible photos of newspaper pieces, keyed by file UUID."""
     wanted = [piece.photo for piece in pieces if piece.photo]
     rows = gate.filter_visible(Attachment.objects.filter(uuid__in=wanted, content_type="image/jpeg"), ANONYMOUS, "read")
     found = {str(row.uuid): PiecePhoto(str(row.uuid), row.caption, row.caption[:120]) for row in rows if row.caption}
@@ -137,7 +137,7 @@ def strip_hidden_photos(pieces: Sequence[ComposedPiece]) -> list[ComposedPiece]:
 
 
 def find_permit_for_issue(issue: Issue, now: datetime) -> Permit | None:
-    """Return the newest permit valid both today and on the issue's date; None means a leaflet."""
+    """Return the newest printing permit valid today and on the issue's date; without one it is a leaflet."""
     first, last = sorted((issue.day, to_local_date(now)))
     rows = Permit.objects.filter(place=issue.place, retired_at=None, starts_on__lte=first, ends_on__gte=last)
     return None if issue.leaflet else rows.order_by("pk").last()
@@ -232,7 +232,7 @@ def get_corrections_by_piece(issue: Issue) -> dict[str, list[str]]:
 
 
 def assign_pieces_to_pages(pieces: Iterable[ComposedPiece], pages: Mapping[str, int]) -> list[ComposedPiece]:
-    """Return the placed pieces with their page numbers, in reading order, omitting unplaced ones."""
+    """Return an issue's laid-out pieces with their page numbers, in reading order, omitting those left out."""
     order = {key: place for place, key in enumerate(pages)}
     there = [replace(piece, page=pages[piece.key]) for piece in pieces if piece.key in pages]
     return sorted(there, key=lambda piece: order[piece.key])

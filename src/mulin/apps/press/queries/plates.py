@@ -13,7 +13,7 @@ DOOR = re.compile(r"(?:.*-)?(\d{1,2})\d\d")  # 201 and 2-1203: the storey stands
 
 
 def list_building_plates(place: Place) -> list[identity.House]:
-    """Return a plate for each of a community's buildings whose name is a number."""
+    """Return a number plate for each of a community's buildings whose name is a number."""
     rows = Place.objects.filter(kind=Kind.BUILDING, path__below=place.path).select_related("parent")
     found = []
     for row in rows.order_by("path"):
@@ -26,7 +26,7 @@ def list_building_plates(place: Place) -> list[identity.House]:
 
 
 def list_floor_plates(place: Place, phone: str) -> list[identity.Floor]:
-    """Return one plate per floor up to a community's highest; a village of houses has none."""
+    """Return a floor-number sign for each storey up to a community's highest; a village of houses has none."""
     codes = Place.objects.filter(kind=Kind.DOOR, path__below=place.path).order_by("code").values_list("code", flat=True)
     highest = max((int(door[1]) for code in codes.distinct() if (door := DOOR.fullmatch(code))), default=0)
     return [identity.Floor(number, phone=phone) for number in range(1, highest + 1)]

@@ -44,7 +44,7 @@ class OutdatedSign(NamedTuple):
 
 
 def _compute_nearest_facilities(known: WalkingMap, pace: str) -> tuple[reach.Reach, dict[str, list[int]]]:
-    """Compute the nearest facility of every need at one pace, cached for each map version."""
+    """Compute the nearest facility for every daily need at one walking pace, cached for each map version."""
 
     def search_walking_network() -> tuple[reach.Reach, dict[str, list[int]]]:
         walker = reach.walkers()[pace]

@@ -26,7 +26,7 @@ RELATED_FIELDS = ("thread", "place")
 
 
 def get_figure_period(today: date) -> tuple[date, date]:
-    """Return the 365 days up to yesterday, the period used for all methods so that results compare."""
+    """Return the 365 days up to yesterday, used for all working methods' statistics so that they compare."""
     return today - A_YEAR, today - A_DAY
 
 
@@ -89,7 +89,7 @@ def _compute_cached_figure(figure: figures.QuotableFigure, place: str, today: da
 
 
 def list_method_figures(method: Method, today: date, keys: Sequence[str] | None = None) -> list[MethodFigure]:
-    """Return a method's figures: computed now for a local method, as imported for an outside one."""
+    """Return a working method's statistics: computed now if it is local, as imported if it is from outside."""
     if method.home:
         return [MethodFigure(one.key, one.name, one.value, date.fromisoformat(one.day)) for one in method.figures]
     found = []
@@ -104,7 +104,7 @@ def list_method_figures(method: Method, today: date, keys: Sequence[str] | None 
 
 
 def list_shown_figures(method: Method, today: date) -> list[MethodFigure]:
-    """Return a method's figures for its page and sheet, with the quotable figures that qualify them."""
+    """Return the statistics for a working method's page and PDF, with the further ones that qualify them."""
     chosen = filter(None, map(figures.find_quotable_figure, method.card.figures))
     keys = [*method.card.figures, *(one.key for figure in chosen for one in figure.caveats)]
     return list_method_figures(method, today, list(dict.fromkeys(keys)))
@@ -119,7 +119,7 @@ class ResultsTable:
 
 
 def build_results_table(methods: Sequence[Method], today: date) -> ResultsTable:
-    """Tabulate the same figures for related methods, with None where a place does not count one."""
+    """Tabulate the same statistics for related working methods, with None where a place does not count one."""
     keys = list(dict.fromkeys(key for row in methods for key in row.card.figures))
     by_card = [(row, {one.key: one for one in list_method_figures(row, today, keys)}) for row in methods]
     titles = {one.key: one.title for _row, known in reversed(by_card) for one in known.values()}

@@ -85,7 +85,7 @@ def _parse_markup_line(line: str, known: MarkupVocabulary) -> Block:
 
 
 def _merge_adjacent_lists(blocks: Iterable[Block]) -> Iterator[Block]:
-    """Merge consecutive bullet points, and consecutive facts, into one block each."""
+    """Merge an article's consecutive bullet points, and consecutive label-value lines, into one block each."""
     last: Block | None = None
     for block in blocks:
         match last, block:

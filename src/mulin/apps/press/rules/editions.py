@@ -80,7 +80,7 @@ def format_for_speech(text: str) -> str:
 
 
 def format_table_sentences(piece: ComposedPiece) -> list[str]:
-    """Return the rows of a piece's table as sentences."""
+    """Return the rows of a table in a newspaper piece as sentences."""
     table = piece.table
     return [f"{name}：{'，'.join(rest)}。" for name, *rest in table.rows] if table else []
 

@@ -60,7 +60,7 @@ class ComposedPiece:
 
     @property
     def heading(self) -> str:
-        """Return the piece's title on one line."""
+        """Return the newspaper piece's title on one line."""
         return self.title.replace("\n", "")
 
     @property
@@ -71,7 +71,7 @@ class ComposedPiece:
 
 @dataclass(frozen=True, kw_only=True)
 class PieceEdit:
-    """An editor's changes to a newspaper piece; empty fields leave it as offered, `page` pins it."""
+    """An editor's changes to a newspaper piece; empty fields keep the original, `page` fixes its page."""
 
     title: str = ""
     deck: str = ""
@@ -127,7 +127,7 @@ def apply_piece_edit(
 
 
 def boost_section_leaders(pieces: Sequence[news.Story]) -> list[news.Story]:
-    """Raise the weight of each section's top two pieces, so that no section is crowded out.
+    """Raise the priority of each newspaper section's top two stories, so that no section is crowded out.
 
     >>> letters = [news.Story(key=str(n), section="来信", title="谢谢", text=("好。",), weight=n) for n in (3, 5, 4)]
     >>> [piece.weight for piece in boost_section_leaders(letters)]
@@ -151,7 +151,7 @@ def _is_wanted_by_editor(edit: PieceEdit) -> bool:
 def drop_duplicate_stories(
     pieces: Sequence[news.Story], edits: Mapping[str, PieceEdit]
 ) -> tuple[list[news.Story], dict[str, str]]:
-    """Drop pieces that repeat a matter or meeting; also return the title that covers each dropped one.
+    """Drop stories that repeat a matter or meeting; also return, for each, the title of the story kept.
 
     An article that quotes the number goes first, unless it is less than half as long: then it only mentions it. Of
     the rest the one goes first that tells more matters, then the heavier. What stays is as heavy as what it stands

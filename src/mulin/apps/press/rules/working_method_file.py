@@ -24,7 +24,7 @@ _TEXTS = ("title", "problem", "people", "cost", "result", "why")
 
 @dataclass(frozen=True)
 class ExportedFigure:
-    """The value of a live figure when a method was exported."""
+    """The value that a statistic had when its working method was exported."""
 
     key: str
     name: str
@@ -45,7 +45,7 @@ class ExportedMethod:
     figures: tuple[ExportedFigure, ...] = ()
 
     def to_dict(self) -> dict[str, Any]:
-        """Return the method as the dictionary written to the file."""
+        """Return the working method as the dictionary written to the exchange file."""
         return {
             "uuid": self.uuid,
             "revision": self.revision,
@@ -98,7 +98,7 @@ def _load_checked_json(data: bytes) -> dict[str, Any]:
 
 
 def _list_file_errors(rows: Sequence[Any]) -> Iterator[str]:
-    """Yield the errors in a file's methods, each with the method's position."""
+    """Yield the errors in an imported file's working methods, each with the method's position in the file."""
     for number, row in enumerate(rows, 1):
         said = list(_list_row_errors(row))
         yield from (_("第 %(n)s 张：%(what)s") % {"n": number, "what": what} for what in said)

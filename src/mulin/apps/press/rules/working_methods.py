@@ -34,7 +34,7 @@ MAX_STEP_LENGTH, MAX_STEPS, MAX_FIGURES = 200, 12, 6  # the longest step, how ma
 
 @dataclass(frozen=True)
 class MethodCard:
-    """The content of a working method; `figures` are keys of live figures, `why` is for copies only."""
+    """The content of a working method; `figures` names its statistics, `why` explains a copy's changes."""
 
     title: str
     problem: str
@@ -46,12 +46,12 @@ class MethodCard:
     why: str = ""
 
     def to_dict(self) -> dict[str, Any]:
-        """Return the card as the dictionary that is stored and exported."""
+        """Return the working method's content as the dictionary that is stored and exported."""
         return {name: list(value) if isinstance(value, tuple) else value for name, value in asdict(self).items()}
 
 
 def parse_method_card(plain: Mapping[str, Any]) -> MethodCard:
-    """Build a method's card from its stored dictionary.
+    """Build a working method's content (card) from its stored dictionary.
 
     >>> card = MethodCard("三会", "没有人听", ("谈", "议", "评"), "书记", "不花钱", "办成了")
     >>> parse_method_card(card.to_dict()) == card
@@ -65,7 +65,7 @@ def parse_method_card(plain: Mapping[str, Any]) -> MethodCard:
 
 
 def list_card_errors(card: MethodCard) -> Iterator[str]:
-    """Yield a sentence for each validation error in a method's card."""
+    """Yield a sentence for each validation error in a working method's content."""
     for name, (title, longest) in PARTS.items():
         text = getattr(card, name)
         if name in REQUIRED_PARTS and not text.strip():
@@ -112,7 +112,7 @@ def compute_next_method_state(state: str, verb: str) -> str:
 
 
 class ComparisonRow(NamedTuple):
-    """One step or requirement of a method beside that of its copy; empty where one has none."""
+    """One step or requirement of a working method beside that of its copy; empty where one has none."""
 
     title: str
     before: str
@@ -120,12 +120,12 @@ class ComparisonRow(NamedTuple):
 
     @property
     def same(self) -> bool:
-        """Return whether the copy kept this part unchanged."""
+        """Return whether the copied working method kept this step or requirement unchanged."""
         return self.before == self.after
 
 
 def _pair_steps(old: tuple[str, ...], new: tuple[str, ...]) -> Iterator[ComparisonRow]:
-    """Pair a copy's steps with the original's, labelled by the new number or, if removed, the old."""
+    """Pair a copied working method's steps with the original's, by new number or, if removed, the old."""
     for _what, begin, end, start, stop in SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
         for before, after in zip_longest(range(begin, end), range(start, stop)):
             title = _("第 %(n)s 步") % {"n": after + 1} if after is not None else _("原第 %(n)s 步") % {"n": before + 1}
@@ -133,7 +133,7 @@ def _pair_steps(old: tuple[str, ...], new: tuple[str, ...]) -> Iterator[Comparis
 
 
 def compare_method_cards(original: MethodCard, copy: MethodCard) -> list[ComparisonRow]:
-    """Compare the steps, people and cost of a method and its copy; the other parts are always local.
+    """Compare the steps, people and cost of a working method and its copy; other parts are always local.
 
     >>> first = MethodCard("三会", "没有人听", ("贴通知", "谈", "评"), "书记", "不花钱", "办成了")
     >>> second = MethodCard("三会", "没有人听", ("贴通知", "上门请", "谈"), "书记", "茶水", "办成了")
@@ -147,7 +147,7 @@ def compare_method_cards(original: MethodCard, copy: MethodCard) -> list[Compari
 
 
 def list_method_ancestry(of: str, came_from: Mapping[str, str]) -> list[str]:
-    """Return a method's chain of originals, the earliest first and the method itself last.
+    """Return the chain of working methods that one was copied from, the earliest first and itself last.
 
     >>> list_method_ancestry("c", {"a": "", "b": "a", "c": "b"})
     ['a', 'b', 'c']
@@ -159,7 +159,7 @@ def list_method_ancestry(of: str, came_from: Mapping[str, str]) -> list[str]:
 
 
 def flatten_copy_tree(came_from: Mapping[str, str]) -> list[tuple[int, str]]:
-    """Return each method's key with its depth, each after its original, otherwise in the order given.
+    """Return each working method's key and tree depth, copies after their original, else in the given order.
 
     >>> flatten_copy_tree({"a": "", "b": "", "c": "a", "d": "c"})
     [(0, 'a'), (1, 'c'), (2, 'd'), (0, 'b')]

@@ -35,7 +35,7 @@ KIND, WRITE = "brief", "brief.write"
 
 @dataclass(frozen=True)
 class BriefText:
-    """The typed parts of a brief: its title, its addressee and its request."""
+    """The typed parts of a proposal to an authority (brief): its title, addressee and request."""
 
     title: str
     asked: str
@@ -125,7 +125,7 @@ def remove_matter_from_brief(*, number: str, matter: str, by: Viewer) -> None:
 
 
 def publish_brief(*, number: str, by: Viewer, now: datetime) -> Brief:
-    """Publish a brief, freezing its figures, the register's head hash and each matter's last entry."""
+    """Publish a proposal (brief), freezing its figures, the register's latest hash, each matter's last entry."""
     with write_to_register(by=by, now=now) as writer:
         brief = _lock_brief_in_state(number, by, Brief.State.DRAFT)
         found = compute_brief_evidence(brief, now=now)

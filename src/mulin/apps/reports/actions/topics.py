@@ -30,7 +30,7 @@ _NAMED = (Kind.COMMUNITY, Kind.VILLAGE, Kind.COMPOUND)
 
 
 def get_speaker_key(voice: Voice) -> str:
-    """Return a key for counting distinct speakers; all anonymous voices of one place count as one speaker."""
+    """Return a key for counting distinct reporters; all anonymous reports (voices) of a place count as one."""
     if voice.speaker_id:
         return f"person {voice.speaker_id}"
     if voice.speaker_group_id:
@@ -56,7 +56,7 @@ def compute_common_place_path(paths: Sequence[str]) -> str:
 
 
 def cluster_recent_voices(now: datetime) -> tuple[list[TopicCluster], list[Voice], dict[str, str]]:
-    """Cluster the last year's voices into topics; return the clusters, the voices and place names by path."""
+    """Cluster the last year's residents' reports (voices); return clusters, reports and place names by path."""
     rows = Voice.objects.filter(heard_at__gte=now - CLUSTERED_PERIOD, words__shredded_at=None)
     rows = rows.exclude(state__in=Voice.GONE).select_related("words").order_by("pk")
     voices = [voice for voice in rows.iterator() if not voice.only_aloud]
@@ -67,7 +67,7 @@ def cluster_recent_voices(now: datetime) -> tuple[list[TopicCluster], list[Voice
 
 
 def rebuild_hot_topics(work: JobRun) -> None:
-    """Cluster the last year's voices and replace all stored topics with the result."""
+    """Cluster the last year's residents' reports (voices) and replace all stored hot topics with the result."""
     now = work.now()
     with work.keep_lease_alive():
         groups, voices, called = cluster_recent_voices(now)

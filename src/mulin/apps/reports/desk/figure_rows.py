@@ -84,7 +84,7 @@ def _build_pin_filters(request: Request, rows: QuerySet[Any]) -> list[Filter]:
 
 @declare_page_access(verb=COMMUNITY)
 def list_figure_rows(request: Request, what: str) -> HttpResponse:
-    """List the commitments, rounds or pinned matters that a figure counts."""
+    """List the commitments, handling rounds or map-pinned matters that an overview statistic counts."""
     viewer = request.viewer
     day, names = next(((day, names) for day, names in TABS if what in names), ("", {}))
     if not names:

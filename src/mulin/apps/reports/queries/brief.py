@@ -52,7 +52,7 @@ def list_brief_matters(brief: Brief) -> QuerySet[Matter]:
 
 
 def list_brief_voices(brief: Brief) -> QuerySet[Voice]:
-    """Return the distinct voices of a brief's matters, without withdrawn ones."""
+    """Return the distinct residents' reports (voices) behind a brief's matters, without withdrawn ones."""
     rows = Voice.objects.filter(links__matter__briefs=brief, links__undone_at=None)
     return rows.exclude(state__in=Voice.GONE).distinct()
 
@@ -84,7 +84,7 @@ class TimelineEvent:
 
 @dataclass(frozen=True)
 class Attempt:
-    """One attempt to solve a matter: a unit's commitment (None if it only explained) and the result."""
+    """One attempt to solve a matter: an organisation's commitment (None if it only explained) and the result."""
 
     unit: str
     promise: Commitment | None
@@ -92,7 +92,7 @@ class Attempt:
 
     @property
     def asked(self) -> bool:
-        """Return whether the work is delivered and awaits the speakers' evaluation."""
+        """Return whether the work is reported done and awaits evaluation by the residents who raised the matter."""
         return not self.result and self.promise is not None and self.promise.delivered_at is not None
 
 
@@ -178,7 +178,7 @@ def compute_brief_evidence(brief: Brief, *, now: datetime) -> BriefEvidence:
 
 
 def _count_voices_by_month(brief: Brief) -> list[tuple[Month, int]]:
-    """Count a brief's voices per month, from the first to the last, with zero for quiet months between."""
+    """Count the residents' reports behind a brief per month, first to last, with zero for months without any."""
     by = list_brief_voices(brief).order_by().annotate(month=TruncMonth("heard_at", tzinfo=ZONE)).values_list("month")
     found = {int(f"{at:%Y%m}"): n for at, n in by.annotate(n=Count("pk", distinct=True))}
     months: list[tuple[Month, int]] = []
@@ -220,7 +220,7 @@ def _build_timeline_events(brief: Brief, promises: list[Commitment], rounds: lis
 
 
 def list_brief_rate_rounds(brief: Brief, which: RateKind, part: str, *, now: datetime) -> QuerySet[Round]:
-    """Return the rounds counted in one part of a brief's rate."""
+    """Return the rounds of handling a matter that are counted in one part of a rate in a proposal (brief)."""
     found = _list_brief_rounds(brief).filter(rates.build_rate_conditions(which, now)[part])
     return found.select_related("matter__thread", "unit").order_by("started_at", "pk")
 
@@ -228,7 +228,7 @@ def list_brief_rate_rounds(brief: Brief, which: RateKind, part: str, *, now: dat
 def list_brief_figure_rows(
     brief: Brief, what: str, *, place: str = "", category: str = "", month: int = 0
 ) -> QuerySet[Any]:
-    """Return the matters, voices, commitments or rounds that one figure of a brief counts.
+    """Return the matters, reports, commitments or handling rounds behind one figure of a proposal (brief).
 
     Raises
     ------

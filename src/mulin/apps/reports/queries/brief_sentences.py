@@ -22,7 +22,7 @@ GOOD, ALL, SILENT = "good", "all", "silent"
 
 @dataclass(frozen=True)
 class Clause:
-    """A clause of a brief's sentence: its words, the figure's name, and its value now and at publication."""
+    """A clause in a proposal (brief) that states one statistic: wording, name, value now and at publication."""
 
     words: str
     what: str
@@ -55,12 +55,12 @@ class Sentence:
 
     @property
     def words(self) -> str:
-        """Return the text after the large figure as one string, for printing."""
+        """Return the text that follows the sentence's large-type number as one string, for printing."""
         return _("，").join([self.lead.text, *(clause.text for clause in self.rest)]) + _("。")
 
 
 def build_brief_sentences(brief: Brief, found: BriefEvidence) -> list[Sentence]:
-    """Build a brief's sentences on voices, commitments, results, timeliness and satisfaction, if not empty."""
+    """Build a brief's non-empty sentences on reports, commitments, results, timeliness and satisfaction."""
     published = brief.counted
     then, rates = published.get("figures", {}), published.get("rates", {})
     figures = found.figures
@@ -142,7 +142,7 @@ def build_brief_sentences(brief: Brief, found: BriefEvidence) -> list[Sentence]:
 
 
 def _build_sentence(lead: Clause, rest: Iterable[Clause]) -> Sentence:
-    """Build a sentence, omitting any clause after the first whose figure is and was zero."""
+    """Build a sentence of statistics, omitting later clauses whose number is zero now and at publication."""
     return Sentence(str(lead.n), lead, tuple(clause for clause in rest if clause.n or clause.changed))
 
 

@@ -44,7 +44,7 @@ def _match_within_month(column: str, month: Month) -> Q:
 
 
 def match_voices_in_month(month: Month) -> Q:
-    """Return the filter for the voices that count in a month.
+    """Return the filter for the residents' reports (voices) that count in a month.
 
     A paper report entered after its month has ended counts in the month of entry; an import from another
     system keeps its own dates.

@@ -124,7 +124,7 @@ class ReportSection:
 
 
 class OverdueUnit(NamedTuple):
-    """A unit with overdue matters: their number and the one overdue longest."""
+    """A responsible organisation (unit) with overdue matters: their number and the one overdue longest."""
 
     name: str
     n: int
@@ -219,7 +219,7 @@ def _build_section_lines(counted: list[MonthFigures], month: Month, now: datetim
 
 
 def _list_overdue_with_follow_up(asked: Month, now: datetime) -> list[Matter]:
-    """Return overdue matters, longest overdue first, annotated with `urged` (a count) and `watched`.
+    """Return overdue matters, longest overdue first, with how often each was chased and if it is supervised.
 
     For a past month, return the matters that were overdue at its end, in their state at that time.
     """

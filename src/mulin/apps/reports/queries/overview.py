@@ -53,7 +53,7 @@ class Period:
 
 
 class LateUnit(NamedTuple):
-    """A unit with overdue matters: how many, and when the oldest fell due."""
+    """A responsible organisation (unit) with overdue matters: how many, and when the oldest fell due."""
 
     uuid: str
     name: str
@@ -86,7 +86,7 @@ class Overview:
     buildings: list[Building] = field(default_factory=list)
 
     def add_count(self, name: str, group: str, n: int, month: int = 0) -> None:
-        """Add a count to its group and to the total."""
+        """Add a count to the overview's figure for one community or category, and to the total."""
         for key in {group, TOTAL}:
             if month:
                 self.monthly[name, key, month] += n
@@ -102,16 +102,16 @@ class Overview:
         return sum(self.monthly[name, group, month.number] for month in self.period.months)
 
     def get_completion_rate(self, group: str = TOTAL) -> Rate:
-        """Return the share of due commitments that their unit reported done in time."""
+        """Return the share of due commitments that the responsible organisation reported done in time."""
         return Rate(self.counts["on-time", group], self.counts["due", group], least=self.least)
 
     def get_solved_rate(self, group: str = TOTAL) -> Rate:
-        """Return the share of judged rounds that the residents called solved."""
+        """Return the share of evaluated attempts at a matter (rounds) that the residents called solved."""
         good, judged, silent = (self.sum_period(name, group) for name in ("solved", "judged", "unjudged"))
         return Rate(good, judged, silent, self.least)
 
     def count_channels(self) -> list[tuple[str, int]]:
-        """Return this month's voice counts by channel, largest first."""
+        """Return this month's number of residents' reports (voices) by intake channel, largest first."""
         found: Counter[str] = Counter()
         for (channel, _community), n in self.channels.items():
             found[channel] += n
@@ -135,6 +135,7 @@ class _OverviewCounter:
         return Q(**{f"{path}__below": self.place}) if self.place else self.viewer.build_scope_filter(OFFICE, path)
 
     def select_grouped_rows(self, figure: FigureQuery) -> QuerySet[Any]:
+        """Return a statistic's records, each annotated with its community or, within one, its category."""
         group = F(figure.category) if self.place else select_community_path(figure.path)
         rows: QuerySet[Any] = figure.rows.filter(self.build_place_filter(figure.path)).order_by().annotate(group=group)
         return rows
@@ -150,6 +151,7 @@ class _OverviewCounter:
             self.found.add_count(name, group, n, month)
 
     def count_rounds(self) -> None:
+        """Count the ended attempts at matters (rounds) per month: evaluated, unevaluated and solved."""
         judged = self.figures["judged"]
         ended = judged._replace(rows=judged.rows | self.figures["unjudged"].rows)
         rows = self.select_grouped_rows(ended).filter(end_month__in=[month.number for month in self.found.year.months])
@@ -182,6 +184,7 @@ class _OverviewCounter:
         ]
 
     def count_buildings(self) -> None:
+        """Count the open and the overdue matters of each building, for the map's pins."""
         rows = self.figures["pinned"].rows.filter(self.build_place_filter())
         places = rows.values_list("place__path", "place__lon_e7", "place__lat_e7")
         counted = places.annotate(n=Count("pk"), late=Count("pk", filter=Q(due_at__lte=self.now)))
@@ -199,6 +202,7 @@ class _OverviewCounter:
             self.found.channels += Counter({(channel, home): heard})
 
     def count_all(self) -> Overview:
+        """Run every count and return the filled-in overview."""
         self.count_by_month("opened", "opened_at")
         self.count_by_month("delivered", "delivered_at")
         self.count_rounds()

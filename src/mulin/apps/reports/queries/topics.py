@@ -10,7 +10,7 @@ from mulin.apps.voice.models import VoiceLink
 
 
 def annotate_public_title(topics: QuerySet[Topic]) -> QuerySet[Topic]:
-    """Annotate topics with `public_title`: the title of the matter with most of their voices, or "".
+    """Annotate each hot topic with the title of the matter that has most of its residents' reports, or "".
 
     `Topic.words` are fragments of private texts, so only those who may read the voices may see them.
     """

@@ -42,7 +42,7 @@ def compare_with_published(then: Mapping[str, int], now: Mapping[str, int]) -> l
 def serialize_brief_content(
     *, number: str, title: str, asked: str, ask: str, place: str, head: str, counted: str
 ) -> str:
-    """Return a published brief's content as canonical JSON for hashing; `counted` is already canonical.
+    """Return a published brief's content, with its already canonical figures, as canonical JSON for hashing.
 
     >>> typed = {"title": "灯", "asked": "局", "ask": "换"}
     >>> serialize_brief_content(number="BG-1", **typed, place="BG/", head="0", counted="{}")[:42]

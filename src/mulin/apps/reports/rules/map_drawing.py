@@ -49,7 +49,7 @@ class DrawnArea(NamedTuple):
 
 
 class TopicMark(NamedTuple):
-    """The number and position of a mark on the map."""
+    """The number and position of a hot topic's marker on the map."""
 
     number: int
     x: int
@@ -57,7 +57,7 @@ class TopicMark(NamedTuple):
 
 
 class MapLayout(NamedTuple):
-    """A laid-out map: its areas, marks and height."""
+    """A laid-out map: its community areas, hot topic markers and height."""
 
     areas: list[DrawnArea]
     marks: list[TopicMark]
@@ -109,7 +109,7 @@ def do_boxes_overlap(one: Box, other: Box) -> bool:
 
 
 def get_fill_colour(n: int, most: int) -> str:
-    """Return the map colour for a figure, by its quarter of the maximum."""
+    """Return the map colour for a count, according to which quarter of the largest count it falls in."""
     return COLOURS[-(-4 * n // (most or 1))]
 
 
@@ -189,7 +189,7 @@ def _lay_out_area(one: MapCommunity, ring: Sequence[Spot], taken: Sequence[Box],
 
 
 def _position_topic_mark(number: int, box: Box, taken: list[Box], height: int) -> TopicMark:
-    """Place a mark beside its community's name, where it overlaps the fewest names and other marks."""
+    """Place a hot topic's map marker beside its community's name, overlapping the fewest names and markers."""
     half = RADIUS + 2
     cx, cy = (box[0] + box[2]) // 2, (box[1] + box[3]) // 2
     edges = (box[1] - half - 4, box[3] + half + 4, cy)
@@ -211,7 +211,7 @@ def _position_topic_mark(number: int, box: Box, taken: list[Box], height: int) -
 
 
 def lay_out_community_map(shown: Sequence[MapCommunity], marks: Sequence[tuple[int, str]] = ()) -> MapLayout:
-    """Lay out the communities that have a shape, and a mark for each number whose path lies in one."""
+    """Lay out the map of the communities that have an outline, with a numbered marker for each topic in one."""
     rings, height = _project_outlines(shown)
     most = max((one.n for one, _ring in rings), default=0) or 1
     areas: list[DrawnArea] = []

@@ -43,7 +43,7 @@ def _lock_unsent_box(box: Box, by: Viewer, now: datetime) -> Box:
 def create_book_box(
     *, station: Station, target: Station, by: Viewer, now: datetime, fill: int = 0, key: str = ""
 ) -> Box:
-    """Create a box for another station; `fill` packs that many titles the target lacks, longest unread first."""
+    """Create a book box for another station and pack `fill` titles which that one lacks, longest unread first."""
     require_station_keeper(by, station, now)
     require(target != station, _("请选另一个借用点。"))
     with transaction.atomic():
@@ -90,7 +90,7 @@ def set_box_destination(*, box: Box, target: Station, by: Viewer, now: datetime)
 
 
 def send_or_receive_box(*, box: Box, station: Station, by: Viewer, now: datetime) -> tuple[Box, int]:
-    """Handle one scan of a box, which leaves the station where it stands and arrives at any other.
+    """Handle the scan of a book box: dispatch it if scanned at its current station, else record its arrival.
 
     Return the box and its number of books. Books that are lent or held for somebody stay behind. Scanning
     twice at one station moves nothing.

@@ -47,7 +47,7 @@ def _build_reservation_date_change(loan: Loan, remark: str) -> DateChange | None
 def notify_reserved_days(
     loan: Loan, about: str, now: datetime, *, by: Viewer, agreed: bool, partly: bool = False
 ) -> bool:
-    """Notify the borrower of each day of a request just closed and, with `agreed`, of each day approved.
+    """Tell the borrower which requested dates were just declined or cancelled and, with `agreed`, approved.
 
     Returns False if none of those days is still to come.
     """

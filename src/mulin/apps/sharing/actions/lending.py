@@ -201,7 +201,7 @@ def _find_due_reservation(item: Item, person: Person, open_loans: list[Loan], no
 def _handle_simultaneous_scan(
     item: Item, person: Person, station: Station, open_loans: list[Loan], now: datetime
 ) -> LendResult:
-    """Handle a copy that somebody else borrowed a moment ago: queue for a book, refuse anything else."""
+    """Handle a copy that somebody else just borrowed: join the waiting list for a book, refuse other items."""
     if not item.is_book:
         return LendResult(objections=[_("刚刚借给别人了。")], cannot_override=True)
     loan = next(iter(_list_borrower_requests(item, person, open_loans)), None) or build_loan_request(

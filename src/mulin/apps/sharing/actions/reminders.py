@@ -269,6 +269,6 @@ def _build_moved_reservation_notes(rows: Sequence[Loan]) -> list[private_notices
 
 
 def register_loan_reminders() -> None:
-    """Register the reminder for rewording on delivery, and the calendar's preview of loans it would move."""
+    """Register the hooks that refresh a loan reminder's text on sending and preview loans a holiday moves."""
     calendar.register_moved_day_source("sharing", list_moved_loan_days)
     kinds.register(kinds.NotificationKind(DUE, reword=_reword_reminders))

@@ -74,7 +74,7 @@ def _reopen_room_requests(now: datetime) -> None:
 
 
 def _apply_due_transition(loan: Loan, today: date, now: datetime) -> str | Promise:
-    """Apply the transition that is due for a waiting request; return the message for the borrower, if any."""
+    """Close or advance a waiting loan request as is now due; return the message for the borrower, if any."""
     if loan.person and loan.person.left_on:
         close_loan(loan, State.DROPPED, now, Why.LEFT)
     elif loan.item.facility and (loan.item.facility.ends_on or date.max) < loan.due_on:
@@ -114,7 +114,7 @@ def on_person_left(event: PersonLeft) -> None:
 
 
 def on_person_stayed(event: PersonStayed) -> None:
-    """Reopen the requests that a mistaken departure cancelled, in their old queue position."""
+    """Reopen the loan requests cancelled when a resident was wrongly recorded as gone, in their old order."""
     today = to_local_date(event.at)
     dropped = Loan.objects.filter(person__uuid=event.person, why=Why.LEFT, closed_at__gte=event.left_at)
     for key in sorted(set(dropped.values_list("item", flat=True))):

@@ -152,6 +152,6 @@ def extend_unnotified_holds(now: datetime, open_days: OpenDays) -> None:
 
 
 def register_deadline_notifications() -> None:
-    """Register the deadline notifications, which are reworded on delivery and start the response period."""
+    """Register the messages on reservation deadlines, whose delivery updates their text and starts the clock."""
     for name in (FETCH, CONFIRM):
         kinds.register(kinds.NotificationKind(name, reword=_reword_deadline_messages, on_told=_start_response_period))

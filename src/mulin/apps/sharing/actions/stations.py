@@ -30,12 +30,12 @@ KIND, TITLE, STATION_NUMBER_BASE = "sharing", gettext_noop("借书借物"), 100
 
 
 def station_transaction(path: str, *, by: Viewer, now: datetime) -> AbstractContextManager[PlaceEntryWriter]:
-    """Open a transaction that writes entries to the lending thread of the community containing `path`."""
+    """Open a transaction that writes to the register's lending log (thread) of the community holding `path`."""
     return write_place_entries(get_community_path(path), kind=KIND, title=TITLE, by=by, now=now, public=True)
 
 
 def open_lending_station(*, facility: Facility, group: Group, by: Viewer, now: datetime) -> Station:
-    """Let a group lend at a facility; for an existing station, hand it over to that group."""
+    """Open a lending station run by a group at a facility, or hand an existing station over to that group."""
     require_permission_at(by, LEND_PERMISSION, facility.place_path)
     with station_transaction(facility.place_path, by=by, now=now) as acts:
         station = Station.objects.filter(facility=facility).first() or Station(

@@ -46,7 +46,7 @@ def lock_loan(loan: Loan, by: Viewer, now: datetime, *, allow_borrower: bool = F
 
 
 def is_actor_person(person: Person | None, by: Viewer) -> bool:
-    """Return whether the actor is this person."""
+    """Return whether the user who is acting is the given resident."""
     return person is not None and str(person.uuid) == by.person
 
 

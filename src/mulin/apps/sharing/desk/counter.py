@@ -147,7 +147,7 @@ class LendingCounter:
         return urlencode(query)
 
     def process_scans(self, scans: list[str]) -> None:
-        """Process scans in order until one needs an answer; an empty submission dismisses the reader."""
+        """Process scans in order until one needs the keeper's answer; an empty submission ends the reader's turn."""
         data = self.request.POST
         # The keeper picked one of several copies, or confirmed a loan despite the objections.
         if copy_uuid := parse_uuid(data.get("copy", "")):

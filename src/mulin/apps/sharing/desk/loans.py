@@ -75,7 +75,7 @@ def _handle_borrower_button(request: Request, loan: Loan, now: datetime) -> None
 
 
 def _rank_competing_requests(loan: Loan, now: datetime) -> list[tuple[Loan, int]]:
-    """Return this and competing requests in order of precedence, each with its borrower's turns this year."""
+    """Return this and competing loan requests by precedence, each with its borrower's uses this year."""
     if loan.state != State.ASKED or loan.item.is_book:
         return []
     open_loans = loans.list_open_loans(loan.item)

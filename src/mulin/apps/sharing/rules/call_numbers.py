@@ -41,7 +41,7 @@ LONGEST = 40
 
 @cache
 def _map_class_names_to_letters(_language: str) -> dict[str, str]:
-    """Return a map from each accepted name of a main class to its letter, cached per language."""
+    """Return a map from each accepted name of a main library class to its letter, cached per language."""
     return {
         word.upper(): letter
         for letter, name in CLASSES.items()
@@ -50,7 +50,7 @@ def _map_class_names_to_letters(_language: str) -> dict[str, str]:
 
 
 def parse_call_number(text: str) -> str:
-    """Normalise a typed call number; the name of a main class stands for its letter.
+    """Normalise a book's typed call number; the name of a main library class stands for its letter.
 
     >>> parse_call_number("ｉ247.5 ／ 12")
     'I247.5/12'

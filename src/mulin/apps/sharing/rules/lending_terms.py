@@ -40,7 +40,7 @@ class LendingTerms:
     source_label: str
 
     def describe_age_objection(self, birth_year: int | None, today: date, birth_date: date | None = None) -> str:
-        """Return why a borrower is too young, or an empty string; an unknown birthday counts as past."""
+        """Return why a borrower is too young, or ""; an unknown birthday counts as already passed this year."""
         before_birthday = birth_date is not None and (today.month, today.day) < (birth_date.month, birth_date.day)
         if birth_year is None or today.year - birth_year - before_birthday >= self.least_age:
             return ""

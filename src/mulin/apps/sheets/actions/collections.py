@@ -104,7 +104,7 @@ def send_form_to_communities(
 
 
 def start_collection_answer(*, answer: Answer, by: Viewer, now: datetime) -> Fill:
-    """Start a community's fill of a collected form, reusing the setup of its previous submission if any."""
+    """Start filling in a form that the office asked a community for, reusing its previous setup if any."""
     gate.require_permission(by, "answer", answer)
     collection = answer.collection
     require(collection.closed_at is None, _("街道已经结束收表。"))
@@ -143,7 +143,7 @@ def _convert_cell_for_json(value: object) -> int | str:
 
 
 def submit_collection_answer(*, fill: Fill, opened: OpenForm, by: Viewer, now: datetime) -> None:
-    """Submit a community's fill to the office, which freezes its list of people or its counts."""
+    """Submit a community's filled form to the office, which freezes its list of people or its counts."""
     gate.require_permission(by, "change", fill)
     plan = build_fill_plan(opened)
     require(not plan.refusal, plan.refusal)
@@ -167,7 +167,7 @@ def submit_collection_answer(*, fill: Fill, opened: OpenForm, by: Viewer, now: d
 
 
 def return_collection_answer(*, answer: Answer, reason: str, by: Viewer) -> None:
-    """Send a submitted answer back, which makes it the community's task again."""
+    """Send a submitted form back to its community, whose task it becomes again."""
     gate.require_permission(by, "steer", answer.collection)
     require(answer.collection.closed_at is None, _("街道已经结束收表。"))
     require(answer.fill_id, _("这个社区还没有报送。"))
@@ -188,7 +188,7 @@ def close_collection(*, collection: Collection, by: Viewer, now: datetime) -> No
 
 
 def _merge_community_counts(joined: FillPlan, figures: str) -> None:
-    """Merge in a community's cells. A cell that several report is their sum, or unknown if one is unknown."""
+    """Add a community's counts to the merged table; a cell is unknown if any community's value is unknown."""
     by_row = {line.row: line for line in joined.lines if line.row}
     for row, cells in json.loads(figures):
         if row not in by_row:
@@ -203,7 +203,7 @@ def _merge_community_counts(joined: FillPlan, figures: str) -> None:
 
 
 def _append_community_rows(joined: FillPlan, opened: OpenForm, fill: Fill, households: int) -> int:
-    """Append a community's rows with current roll values; return the last household number used."""
+    """Append a community's rows, with current resident data, to the merged form; return the last household no."""
     theirs = replace(opened, setup=FormSetup.from_json(fill.setup), place=fill.place)
     plan = build_fill_plan(theirs, log=True, reported=list_people_in_fill(fill, opened.viewer))
     require(not plan.refusal, plan.refusal)
@@ -220,7 +220,7 @@ def _append_community_rows(joined: FillPlan, opened: OpenForm, fill: Fill, house
 def merge_collection_answers(
     *, collection: Collection, recipient: str, purpose: str, by: Viewer, now: datetime
 ) -> tuple[files.Download, list[UUID]]:
-    """Merge all submitted answers into one file and log the handover; return it with the people it names."""
+    """Merge the communities' submitted forms into one file, log its release; return it and the people named."""
     gate.require_permission(by, "steer", collection)
     answers = collection.answers.exclude(fill=None).select_related("fill__place").defer("fill__file")
     fills = [answer.fill for answer in answers.order_by("place__kind", "place_path") if answer.fill]

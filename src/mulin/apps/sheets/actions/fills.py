@@ -74,7 +74,7 @@ def _parse_uploaded_form(upload: Upload, place: Place, viewer: Viewer, now: date
 
 
 def _apply_remembered_setup(opened: OpenForm, form: RememberedForm, title: str, last: Fill | None) -> OpenForm:
-    """Apply a remembered setup. Under another title, only the columns carry over, not the query or recipient."""
+    """Apply a form's saved setup; if the title differs, keep only its columns, not its selection or recipient."""
     setup = FormSetup.from_json(last.setup if last else form.setup)
     # Which rows are examples, and whether old rows are to go, must be judged anew for a file with people in it.
     came_filled = opened.layout is not None and opened.layout.kind == "rows"
@@ -96,7 +96,7 @@ def _apply_remembered_setup(opened: OpenForm, form: RememberedForm, title: str, 
 
 
 def start_form_fill(*, upload: Upload, place: Place, by: Viewer, now: datetime, person: UUID | None = None) -> Fill:
-    """Create a fill from an uploaded form with a proposed setup. `person` is the subject of a one-person form."""
+    """Start filling in an uploaded form with a proposed setup; `person` is whom a one-person form is about."""
     if not by.can(FILL_PERMISSION, place.path):
         raise Http404
     opened, name = (
@@ -140,7 +140,7 @@ def update_form_fill(
     place: Place | None = None,
     answers: Mapping[str, str] | None = None,
 ) -> None:
-    """Store a fill's setup and, optionally, its reference date, place or answers about rows."""
+    """Store the setup of a form being filled in and, optionally, its date, place or answers about rows."""
     gate.require_permission(by, "change", fill)
     if place is not None:
         if not by.can(FILL_PERMISSION, place.path):
@@ -193,7 +193,7 @@ def confirm_proposed_codes(setup: FormSetup, plan: FillPlan) -> FormSetup:
 
 
 def log_form_handover(opened: OpenForm, plan: FillPlan, recipient: str, purpose: str) -> None:
-    """Log the handover for each person in a filled form, naming the columns that hold data."""
+    """Log, for each person in a filled form, that their data was handed over, and in which columns."""
     used = {key for line in plan.lines for key, value in line.cells.items() if value is not None}
     used -= list_withheld_slots(opened)
     columns = [slot.label for slot in opened.slots if slot.key in used]
@@ -207,7 +207,7 @@ def log_form_handover(opened: OpenForm, plan: FillPlan, recipient: str, purpose:
 
 
 def mark_fill_done(fill: Fill, opened: OpenForm, plan: FillPlan) -> None:
-    """Mark a fill as done and record who was on its list."""
+    """Mark a form as filled in and record which residents it listed."""
     fill.setup, fill.done_at, fill.rows = opened.setup.to_json(), opened.now, len(plan.lines)
     fill.save(update_fields=["setup", "done_at", "rows"])
     listed = {line.item.person for line in plan.lines if line.item.person} if opened.setup.mode in LISTS else set()

@@ -44,7 +44,7 @@ def serve_filled_file(download: Download, people: list[UUID], field: str = "name
 
 
 class FillPage:
-    """The actions and context of a fill's page for one request, while its file can be opened."""
+    """The actions and context of the page on which a form is filled in, while its file can be opened."""
 
     def __init__(self, request: Request, fill: Fill, opened: OpenForm) -> None:
         self.request, self.fill, self.opened = request, fill, opened
@@ -78,7 +78,7 @@ class FillPage:
         )
 
     def save_layout(self, form: LayoutForm) -> None:
-        """Re-read the sheet with the chosen layout; unchanged columns keep their source unless the row type changes."""
+        """Re-read the worksheet with the chosen layout; unchanged columns keep their data unless row type changes."""
         setup = form.build_setup()
         opened = replace(self.opened, setup=setup, form=parse_form_file(self.opened.data, setup, self.viewer))
         moved = {"sheet", "first", "last"} & set(form.changed_data) and "mode" not in form.changed_data
@@ -94,7 +94,7 @@ class FillPage:
         self.change(setup=setup, answers=stale)
 
     def save_row_answers(self, form: RowsForm) -> str:
-        """Store the worker's answers about rows; return the URL of the next batch, if any."""
+        """Store the worker's answers to questions on the form's rows; return the next batch's URL, if any."""
         self.change(setup=self.setup, answers=form.answers)
         return f"{self.request.path}?do=rows&start={form.next_start}" if form.next_start else ""
 
@@ -119,7 +119,7 @@ class FillPage:
         return reverse("sheets:collection", args=[sent.uuid])
 
     def submit_to_office(self, _form: FileRecipientForm) -> None:
-        """Submit the fill to the office as the community's answer."""
+        """Submit the filled form to the sub-district office as the community's answer."""
         collections.submit_collection_answer(fill=self.fill, opened=self.opened, by=self.viewer, now=self.opened.now)
 
     def build_correction_actions(self) -> dict[str, Action]:
@@ -178,7 +178,7 @@ class FillPage:
         return actions
 
     def build_actions(self) -> dict[str, Action]:
-        """Return all actions on the fill that are open to the viewer."""
+        """Return all actions that the viewer may take on the form being filled in."""
         setup, ready = self.setup, not self.plan.refusal
         initial = {
             "recipient": setup.recipient or (_("社区公示栏") if setup.wall else ""),
@@ -239,7 +239,7 @@ class FillPage:
         return "" if known and not self.asks else "download"
 
     def build_context(self) -> dict[str, Any]:
-        """Return the template context of the fill's page and of its action pages' side panel."""
+        """Return the template context of the form-filling page and of its action pages' side panel."""
         opened, source = self.opened, self.opened.source
         context = {
             "fill": self.fill,
@@ -258,7 +258,7 @@ class FillPage:
 
 
 def _show_unavailable_fill(request: Request, fill: Fill, record: Record) -> HttpResponse:
-    """Show a fill whose file has expired or belongs to another worker."""
+    """Show the page for a form being filled in whose file has expired or belongs to another worker."""
     answer = Answer.objects.filter(collection=fill.collection_id, place=fill.place).first()
     links = [Link(_("上传表格"), reverse("sheets:forms", query={"do": "upload"}), "upload")]
     if answer:

@@ -57,7 +57,7 @@ def list_form_tabs(viewer: Viewer) -> list[ListTab]:
 
 
 def build_upload_action(request: Request, person: Person | None = None) -> Action:
-    """Return the action that starts a fill from an uploaded form."""
+    """Return the action that uploads a form and starts filling it in."""
 
     def start_fill_from_upload(form: UploadForm) -> HttpResponse:
         file, secret = form.cleaned_data["file"], encryption.get_browser_secret(request)
@@ -182,7 +182,7 @@ def _choose_fill_place(viewer: Viewer, form: RememberedForm, person: Person | No
 
 @declare_page_access(verb=FILL_PERMISSION, get=False, post=True)
 def refill_remembered_form(request: Request, uuid: UUID) -> HttpResponse:
-    """Start a fill from a remembered blank form."""
+    """Start filling in a blank form that was saved for reuse."""
     viewer, asked = request.viewer, request.GET.get("person")
     form = gate.get_visible_or_404(RememberedForm.objects.all(), viewer, "read", uuid=uuid)
     if asked and not parse_uuid(asked):
@@ -204,7 +204,7 @@ def refill_remembered_form(request: Request, uuid: UUID) -> HttpResponse:
 
 @declare_page_access(verb=FILL_PERMISSION)
 def list_form_fills(request: Request) -> HttpResponse:
-    """List the completed fills at the viewer's places, and the viewer's own drafts."""
+    """List the forms that were filled in at the viewer's places, and the viewer's own drafts."""
     viewer = request.viewer
     rows = Fill.objects.select_related("place").defer("file").order_by("-made_at", "-pk")
     listing = Listing(

@@ -61,7 +61,7 @@ def format_cell_value(slot: Slot, value: Any) -> str:
 
 @dataclass
 class FillPreview:
-    """The parts of a fill's preview page, each computed when the template asks for it."""
+    """The parts of a filled form's preview page, each computed when the template asks for it."""
 
     opened: OpenForm
     plan: FillPlan
@@ -105,7 +105,7 @@ class FillPreview:
 
     @property
     def columns(self) -> list[Slot]:
-        """Return the slots of the table's visible columns."""
+        """Return the form's fields (slots) for the visible columns of the preview table."""
         return [slot for slot in self.slots.values() if slot.column and not slot.column.hidden]
 
     def _build_cell(self, line: PlannedRow, slot: Slot, number: int) -> Cell:
@@ -159,7 +159,7 @@ class FillPreview:
 
     @property
     def missing(self) -> list[dict[str, Any]]:
-        """Return, for each slot, the residents for whom the roll lacks the value."""
+        """Return, for each field of the form, the residents whose value is missing from the resident roll."""
         return [
             {"slot": slot, "count": len(some), "items": some[:SHOWN_NAMES], "required": _is_required_column(slot)}
             for slot in self.slots.values()
@@ -168,7 +168,7 @@ class FillPreview:
 
     @property
     def empty_slots(self) -> list[tuple[str, bool]]:
-        """Return the label of each slot that nothing fills, with whether the form requires it."""
+        """Return the label of each form field that nothing fills, with whether the form requires it."""
         setup, rows = self.opened.setup, self.opened.layout.rows if self.opened.layout else ()
         gaps = {number for row in rows for number in row.open}
         return [
@@ -192,7 +192,7 @@ class FillPreview:
 
     @property
     def unknown_codes(self) -> list[tuple[str, str]]:
-        """Return the roll's values that have no entry in the column's code list yet."""
+        """Return the resident data values that have no entry yet in their column's list of allowed codes."""
         codes = self.plan.codes.items()
         return [(self.slots[key].label, word) for (key, word), spelt in codes if spelt.asks and spelt.value is None]
 
@@ -285,7 +285,7 @@ class FillPreview:
 
     @property
     def assignments(self) -> list[tuple[str, str]]:
-        """Return each slot's label with a description of its data source."""
+        """Return each form field's label with a description of where its data comes from."""
         opened, of_facts = self.opened, sources.list_data_source_choices(self.opened) if not self.is_counts else []
         found = []
         for slot in self.slots.values():

@@ -159,7 +159,7 @@ class ResidentSelectionForm(forms.Form):
         return True
 
     def clean(self) -> None:
-        """Check that age and date ranges ascend, and that "any of" combines only marks."""
+        """Check that age and date ranges ascend, and that "any of" combines only resident tags (marks)."""
         given = self.cleaned_data
         if None not in (low := given.get("age_from"), high := given.get("age_to")) and low > high:  # type: ignore[operator]
             self.add_error("age_to", _("不能小于开始的年龄。"))
@@ -185,7 +185,7 @@ class ResidentSelectionForm(forms.Form):
         return Selection(tuple(conditions)).to_query().urlencode()
 
     def build_setup(self) -> FormSetup:
-        """Return the fill's setup updated with the chosen options and selection."""
+        """Return the form-filling setup updated with the chosen options and selection of residents."""
         given, setup = self.cleaned_data, self.opened.setup
         chosen = {name: given[name] for name in ("wall", "replace_rows") if name in given}
         chosen |= {"first_day": given["first_day"].isoformat()} if "first_day" in given else {}

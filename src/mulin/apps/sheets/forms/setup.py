@@ -88,7 +88,7 @@ class LayoutForm(forms.Form):
 
 
 class ColumnsForm(forms.Form):
-    """A form to choose each slot's data source, or a fixed typed value."""
+    """A form to choose, for each field of an uploaded form, its data source or a fixed typed value."""
 
     def __init__(self, *args: Any, opened: OpenForm, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -109,11 +109,11 @@ class ColumnsForm(forms.Form):
             self.fields[f"text_{index}"].widget.attrs["placeholder"] = _("统一填写的内容")
 
     def list_pairs(self) -> Iterator[tuple[forms.BoundField, forms.BoundField]]:
-        """Yield the source field and the text field of each slot."""
+        """Yield the data-source input and the fixed-text input for each field of the uploaded form."""
         return ((self[f"source_{index}"], self[f"text_{index}"]) for index in self.slots)
 
     def clean(self) -> None:
-        """Build the assignments. Text typed for an empty column fills it; beside a roll field it is an error."""
+        """Assign each column its data; typed text fills an empty column but is an error beside resident data."""
         self.assignments = dict(self.opened.setup.slots)
         for index, slot in self.slots.items():
             before, name = self.opened.setup.get(slot), f"text_{index}"
@@ -139,14 +139,14 @@ class ColumnsForm(forms.Form):
 
 
 def format_slot_label(slot: Slot) -> str:
-    """Return a slot's label with its column letter or row number."""
+    """Return a form field's label with its column letter or row number."""
     return (
         f"{slot.column.letter} {slot.label}" if slot.column else f"{slot.row} {slot.label}" if slot.row else slot.label
     )
 
 
 class CodesForm(forms.Form):
-    """A form to choose the code written for each roll value that a code list spells differently or lacks."""
+    """A form to choose the code to write for each resident value that a code list lacks or spells otherwise."""
 
     def __init__(self, *args: Any, opened: OpenForm, plan: FillPlan, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -164,7 +164,7 @@ class CodesForm(forms.Form):
             self.fields[self._build_field_name(key, word)] = field
 
     def _build_field_name(self, key: str, word: str) -> str:
-        """Return a field name based on the value, as the roll may gain values between display and submission."""
+        """Name a form field after its value, as resident data may gain values between display and submission."""
         return f"code_{[slot.key for slot in self.opened.slots].index(key)}_{word.encode().hex()[:80]}"
 
     def build_setup(self) -> FormSetup:
@@ -217,5 +217,5 @@ class RowsForm(forms.Form):
 
     @property
     def answers(self) -> dict[str, str]:
-        """Return the answers keyed as `Fill.answers` stores them."""
+        """Return the worker's answers about the worksheet's rows, keyed as they are stored in `Fill.answers`."""
         return {name.replace("_", ":"): value for name, value in self.cleaned_data.items()}

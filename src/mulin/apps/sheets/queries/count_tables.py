@@ -35,7 +35,7 @@ _UNITS = {"": None, "人": False, "名": False, "户": True}
 
 @dataclass(frozen=True)
 class CountCell:
-    """A cell of a count table. Without a `count` it stays empty; `why` and `elsewhere` give the reason."""
+    """One cell in a table of resident counts; if it cannot be counted, it stays empty and holds the reason."""
 
     count: SelectionCount | None = None
     why: str = ""
@@ -43,12 +43,12 @@ class CountCell:
 
 
 def list_area_conditions(measure: Measure | None) -> list[Condition]:
-    """Return a measure's conditions on community and grid."""
+    """Return those conditions of a table label that restrict residents to a community or grid."""
     return [one for one in measure.conditions if one.key in AREAS] if measure else []
 
 
 def _resolve_total_labels(slots: Sequence[Slot], measures: list[Measure | None]) -> list[Measure | None]:
-    """Interpret a bare 合计 by its neighbours: the sum of age bands, everybody beside 男 and 女, else unknown."""
+    """Interpret a bare "total" label by its neighbours: the age bands' sum, all beside sexes, else unknown."""
     is_total = [
         one == Measure() and bool(re.fullmatch("[合总小]计", slot.label))
         for slot, one in zip(slots, measures, strict=True)
@@ -86,7 +86,7 @@ class ResidentCounter:
 
     @cached_property
     def homes_with_marks(self) -> set[str]:
-        """Return the communities that record marks at all; elsewhere the absence of a mark means nothing."""
+        """Return the communities that record resident tags (marks); elsewhere a missing one means nothing."""
         paths = gate.filter_visible(Mark.objects.all(), self.opened.viewer, "list").values_list(
             "person__place_path", flat=True
         )
@@ -132,7 +132,7 @@ class ResidentCounter:
         return measure.combine_with(Measure((), _UNITS[unit]))
 
     def parse_axis_measures(self, slots: Sequence[Slot]) -> list[Measure | None]:
-        """Parse all row or all column labels. One total among areas is their sum; several totals are unknown."""
+        """Parse whom each row or column label counts; one total among areas is their sum, several are unknown."""
         measures = labels.separate_age_bands([self.parse_slot_measure(slot) for slot in slots])
         areas = [found[-1] for measure in measures if (found := list_area_conditions(measure))]
         if not areas and not any(slot.heads and _AREA_NAME.fullmatch(slot.heads[-1]) for slot in slots):
@@ -175,7 +175,7 @@ class ResidentCounter:
         return self._sets[condition]
 
     def count_cell(self, measure: Measure | None) -> CountCell:
-        """Count one cell; the result is unknown, not 0, if the roll has no residents or no such data there."""
+        """Count the residents for one table cell; unknown, not 0, if its area has no residents or no such data."""
         if measure is None:
             return CountCell(why=_("看不出要统计什么，或者档案里没有这一项"))
         areas = list_area_conditions(measure)
@@ -215,7 +215,7 @@ class ResidentCounter:
         return found[0] if found else set()
 
     def get_title_measure(self, measures: Sequence[Measure | None]) -> Measure:
-        """Return the title's conditions; a whole-population table drops those that its labels also state."""
+        """Return the conditions on residents in a table's title; a whole-population table drops those in labels."""
         names = [slot.label for slot in self.opened.slots if not slot.blank]
         general = any(map(EVERYBODY.search, names))
         spoken = {one.key for measure in measures if measure and general for one in measure.conditions}
@@ -225,7 +225,7 @@ class ResidentCounter:
         return Measure(tuple(one for one in conditions if one.key not in spoken))
 
     def depends_on_title(self, across: Sequence[Measure | None], down: Sequence[Measure | None]) -> bool:
-        """Return whether only the title can say who is counted, as some cell names at most a place, sex and age.
+        """Return whether the table's title must say who is counted, as some cell gives only place, sex or age.
 
         A label that says that all residents are meant makes the title unnecessary.
         """
@@ -242,13 +242,13 @@ class ResidentCounter:
         return Measure((area,)) if area else labels.parse_count_label(label, self.vocabulary, title=True)
 
     def find_matching_resident_ids(self, measure: Measure | None) -> set[int] | None:
-        """Return the ids of the residents who meet a measure's conditions; None if it has none or one is off limits."""
+        """Return the ids of the residents who meet a label's conditions; None if it has none or one is forbidden."""
         sets = [self._get_matching_residents(one) for one in measure.conditions] if measure else []
         known = [one[0] for one in sets if one]
         return set.intersection(*known) if known and len(known) == len(sets) else None
 
     def list_area_rows(self, *, by_grid: bool) -> list[tuple[Measure, str, str]]:
-        """Return a measure, community name and grid name for each area, for a table without row labels."""
+        """Return counting criteria, community name and grid name for each area, for a table without row labels."""
         here = {one.path: one.name for one in self.communities if one.path.startswith(self.opened.place.path)}
         if not by_grid:
             return [(Measure((Condition("community", (path,)),)), name, "") for path, name in here.items()]
@@ -266,7 +266,7 @@ class ResidentCounter:
 
 
 def build_cell_measure(title: Measure, row: Measure | None, column: Measure | None) -> Measure | None:
-    """Combine title, row and column into a cell's measure; labels override the title's conditions."""
+    """Combine title, row and column into the criteria for whom a cell counts; labels override the title."""
     if row is None or column is None:
         return None
     own = (*row.conditions, *column.conditions)

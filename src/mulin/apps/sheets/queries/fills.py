@@ -27,7 +27,7 @@ LISTS = (RowMode.PEOPLE, RowMode.HOUSEHOLDS, RowMode.MEMBERS)
 
 
 def open_stored_fill(fill: Fill, viewer: Viewer, now: datetime, secret: str = "") -> OpenForm | None:
-    """Open a fill's file; return None if it is another worker's, has expired, or the browser lacks the key."""
+    """Open the file of a form being filled; None if it is another worker's, expired, or the browser has no key."""
     if not gate.has_permission(viewer, "change", fill) or now - fill.made_at >= OPEN_FOR:
         return None
     data = bytes(fill.file)
@@ -39,7 +39,7 @@ def open_stored_fill(fill: Fill, viewer: Viewer, now: datetime, secret: str = ""
 
 @dataclass(frozen=True)
 class ListChanges:
-    """The residents added and removed since the fill `last`, or else between the sheet and the selection."""
+    """The residents added and removed since a form was last filled in, or else compared with its own rows."""
 
     new: list[Person]
     gone: list[Person]
@@ -47,7 +47,7 @@ class ListChanges:
 
 
 def list_people_in_fill(fill: Fill, viewer: Viewer) -> list[Person]:
-    """Return the residents on a fill's list whom the viewer may see."""
+    """Return the residents listed in a filled form whom the viewer may see."""
     return sort_in_roll_order(
         gate.filter_visible(Person.objects.filter(pk__in=fill.listed.values("person")), viewer, "list")
     )

@@ -125,7 +125,7 @@ class OpenForm:
 
     @property
     def came_filled(self) -> bool:
-        """Return whether the sheet arrived with people or figures, which `FormSetup.replace_rows` removes."""
+        """Return whether the uploaded worksheet already held people or figures, which the setup may remove."""
         if self.layout is None or self.layout.kind != "counts":
             return self.layout is not None and self.layout.kind == "rows"
         edge = max(self.layout.label_columns, default=0)
@@ -140,17 +140,17 @@ class OpenForm:
 
     @property
     def doubts(self) -> tuple[str, ...]:
-        """Return the engine's doubts about the layout, until a worker has checked them."""
+        """Return what the parser was unsure of in the form's layout, until a worker has checked it."""
         return self.layout.doubts if self.layout and not self.setup.checked else ()
 
     @cached_property
     def catalogue(self) -> dict[str, Fact]:
-        """Return the resident facts that the viewer may read at the form's place, by key."""
+        """Return the resident data fields that the viewer may read at the form's place, by key."""
         return {fact.key: fact for fact in facts.list_facts(self.viewer, self.place.path)}
 
     @property
     def source(self) -> row_sources.RowSource | None:
-        """Return the source of the form's rows, if they are not residents and the viewer may use it."""
+        """Return the provider of the form's rows, if they are records other than residents and are permitted."""
         found = (one for one in row_sources.list_row_sources(self.viewer) if one.name == self.setup.source)
         return next(found, None) if self.setup.mode == RowMode.SOURCE else None
 
@@ -169,7 +169,7 @@ class OpenForm:
         )
 
     def find_column_by_source(self, *sources: str) -> Slot | None:
-        """Return the first column filled from one of these sources, preferring earlier sources."""
+        """Return the first column filled from one of the given data fields, preferring those given first."""
         assigned = self.setup.slots
         columns = [slot for slot in self.slots if slot.column and slot.key in assigned]
         return next((slot for source in sources for slot in columns if assigned[slot.key].source == source), None)

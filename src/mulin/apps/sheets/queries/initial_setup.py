@@ -49,7 +49,7 @@ def find_remembered_form(opened: OpenForm, title: str) -> RememberedForm | None:
 
 
 def list_completed_fills(form: RememberedForm | None, place: Place) -> QuerySet[Fill]:
-    """Return the completed fills of a form at a place, newest first."""
+    """Return the occasions on which a form was completely filled in for a place, newest first."""
     rows = Fill.objects.filter(form__in=[form] if form else [], place=place, done_at__isnull=False)
     return rows.defer("file").order_by("-done_at", "-pk")
 
@@ -72,7 +72,7 @@ def propose_reference_date(named: date | None, last: tuple[date, date] | None, t
 
 
 def propose_date_after_fill(named: date | None, last: Fill | None, now: datetime) -> date:
-    """Propose a form's reference date, given the previous fill of that form."""
+    """Propose the date that a form's data should refer to, given the last time the form was filled in."""
     return propose_reference_date(
         named, (last.day, to_local_date(last.done_at)) if last and last.done_at else None, to_local_date(now)
     )
@@ -162,7 +162,7 @@ def _propose_mode(
 
 
 def _find_row_source(opened: OpenForm, columns: Sequence[Slot], *, insist: bool) -> row_sources.RowSource | None:
-    """Return the row source whose key and at least two other columns appear in the sheet."""
+    """Return the type of record whose key and at least two other fields appear among a worksheet's columns."""
     offered = row_sources.list_row_sources(opened.viewer)
     for source in offered:
         found = set(headings.map_slots_to_source_columns(columns, source).values()) - {sources.EMPTY, sources.SERIAL}
@@ -172,7 +172,7 @@ def _find_row_source(opened: OpenForm, columns: Sequence[Slot], *, insist: bool)
 
 
 def _propose_condition_columns(opened: OpenForm, unknown: Sequence[Slot]) -> dict[str, str]:
-    """Propose sources for tick columns such as 男 or 80-89岁, and for a drop-down of age bands."""
+    """Propose the data for tick columns such as "male" or "aged 80-89", and for a drop-down of age bands."""
     vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
     own = [slot for slot in unknown if slot.writable and slot.heads and not headings.is_about_third_party(slot)]
     read = labels.separate_age_bands([labels.parse_count_label("".join(slot.heads), vocabulary) for slot in own])
@@ -187,7 +187,7 @@ def _propose_condition_columns(opened: OpenForm, unknown: Sequence[Slot]) -> dic
 
 
 def _propose_from_remembered_forms(opened: OpenForm, unknown: Sequence[Slot]) -> dict[str, str]:
-    """Return the facts that workers chose for these headings in other forms, where they all chose the same."""
+    """Return the resident fields that workers chose for these headings in other forms, where all agreed."""
     wanted = {slot.key for slot in unknown if slot.writable and slot.heads and not headings.is_about_third_party(slot)}
     wanted -= {
         slot.key

@@ -95,6 +95,7 @@ class _ResidentMatcher:
         return self.by_name.get(build_name_key(name), [])
 
     def get_fact_text(self, person: Person, key: str) -> str:
+        """Return one loaded data field of a resident, such as the address, as text."""
         return str(self.known[person.pk][key] or "")
 
     def find_candidates(self, name: str, written: str, door: str) -> tuple[list[Person], str]:

@@ -27,7 +27,7 @@ HIDDEN_ON_WALLS = HIDDEN_ON_PAGES | {"address", "hukou_address", "door", "birth_
 
 @dataclass
 class PlannedRow:
-    """A row to write, with cells keyed by slot. `row` is an existing row's number, or 0 for a new row."""
+    """A row to write into a form, with cells keyed by field; `row` is its existing number, or 0 if new."""
 
     item: RowSubject
     cells: dict[str, WrittenValue] = field(default_factory=dict)
@@ -79,7 +79,7 @@ class FillPlan:
 
 
 class CellFormatter:
-    """A formatter of values for one form's slots, which notes missing values and codes in the plan."""
+    """A formatter of the values for one form's fields, which notes missing values and codes in the fill plan."""
 
     def __init__(self, opened: OpenForm, plan: FillPlan) -> None:
         self.opened, self.plan = opened, plan
@@ -94,7 +94,7 @@ class CellFormatter:
         self.ticked = {slot.key for slot, fact in tests if shared[fact] > 1 and not slot.choices}
 
     def get_constant_value(self, slot: Slot) -> WrittenValue:
-        """Return a slot's value that is the same for every row: typed text, today's date or the place name."""
+        """Return a form field's value that is the same in every row: typed text, today's date or the place name."""
         assignment = self.opened.setup.get(slot)
         if assignment.source == TYPED:
             boxes = slot.blank is not None and slot.blank.kind == "boxes"
@@ -107,7 +107,7 @@ class CellFormatter:
         return {slot.key: self.get_constant_value(slot) for slot in self.opened.slots if slot.blank}
 
     def format_slot_value(self, item: RowSubject, slot: Slot, *, report: bool = True) -> WrittenValue:
-        """Return a row subject's value as a slot wants it written; None leaves the cell empty."""
+        """Return a person's or record's value formatted for a form field; None leaves the cell empty."""
         assignment = self.opened.setup.get(slot)
         reads = bool(assignment.fact) or assignment.source in {MARKS, *item.values}
         if not reads or slot.key in self.withheld:
@@ -148,7 +148,7 @@ class CellFormatter:
             self.plan.missing[slot.key].append(item)
 
     def build_planned_row(self, item: RowSubject, slots: Iterable[Slot], part: int = 0) -> PlannedRow:
-        """Return a subject's row with a formatted value for each slot."""
+        """Return the row to write for a person or record, with a formatted value for each form field."""
         return PlannedRow(item, {slot.key: self.format_slot_value(item, slot) for slot in slots}, part=part)
 
     def mask_for_preview(self, slot: Slot, value: object) -> object:

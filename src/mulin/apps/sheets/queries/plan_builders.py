@@ -246,7 +246,7 @@ def _plan_count_table(speller: CellFormatter) -> None:
 
 
 def _add_typed_figures(speller: CellFormatter, line: PlannedRow, slot: Slot, row: Row) -> None:
-    """Write the values typed for a row, or for a column in the rows that concern this place."""
+    """Add the counts that a worker typed for a table row, or for a column in the rows about this place."""
     elsewhere = any(figure.elsewhere for figure in line.figures.values())
     is_typed = speller.opened.setup.get(slot).source == TYPED
     for column in _list_writable_columns(speller.opened):

@@ -28,7 +28,7 @@ _HOUSEHOLD_FACTS = ("address", "household_size", "community", "street", "grid", 
 
 @dataclass
 class RowSubject:
-    """The subject of one row. `values` are keyed by source; `people` are all whom the row discloses."""
+    """The person or record that one form row is about, with its values and everybody whose data it shows."""
 
     label: str
     url: str
@@ -38,7 +38,7 @@ class RowSubject:
 
 
 def build_person_subject(person: Person) -> RowSubject:
-    """Return a resident as a row subject with name and link but no values."""
+    """Return a form row's data for a resident, with name and link but no values yet."""
     return RowSubject(person.name, reverse("people:person", args=[person.uuid]), {}, (person.uuid,), person)
 
 
@@ -48,13 +48,13 @@ def sort_in_roll_order(people: Iterable[Person]) -> list[Person]:
 
 
 def get_fact_word(fact: Fact) -> Word:
-    """Return the name of a yes/no fact, such as a mark, as a `Word` to match against a list of categories."""
+    """Return the spellings of a yes/no resident field's name, to match against a form's list of categories."""
     names = [heading for heading in fact.headings if not heading.startswith("是否")] or [fact.headings[0][2:]]
     return Word(names[0], tuple(names))
 
 
 def list_withheld_slots(opened: OpenForm) -> set[str]:
-    """Return the keys of slots left empty because the viewer may not read the fact or the list is public."""
+    """Return the keys of form fields left empty because the viewer may not read them or the list is public."""
     withheld = set()
     for slot in opened.slots if opened.setup.mode not in {RowMode.SOURCE, RowMode.COUNTS} else ():
         assignment = opened.setup.get(slot)
@@ -107,7 +107,7 @@ def _map_sources_to_values(
 
 
 def load_person_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -> list[RowSubject]:
-    """Return a row subject with values for each person. With `log`, access to sensitive values is logged."""
+    """Return each person's values for a form's row. With `log`, access to sensitive values is logged."""
     sources = _list_used_sources(opened)
 
     def load_facts(some: Iterable[Person], *prefixes: str) -> dict[int, dict[str, facts.Value]]:

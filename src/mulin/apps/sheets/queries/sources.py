@@ -22,7 +22,7 @@ _HARMLESS = {"sort", "page", "on", "also", "age_from", "age_to"}  # other parame
 
 
 def list_saved_resident_lists(viewer: Viewer) -> Choices:
-    """Return (query, name) of the viewer's saved resident lists, except those filtered on a non-fact."""
+    """Return (query, name) of the viewer's saved resident lists that filter only on resident data fields."""
     rows = SavedView.objects.filter(path=reverse("people:list"), login__uuid=viewer.ref.removeprefix("login:"))
     found = []
     for view in rows.order_by("name") if viewer.ref.startswith("login:") else ():
@@ -56,7 +56,7 @@ def _list_count_choices(opened: OpenForm) -> Choices:
 
 
 def list_data_source_choices(opened: OpenForm) -> Choices:
-    """Return the choices of data that the roll, or the form's row source, can supply."""
+    """Return the data fields on offer for a form, from the resident roll or from the form's type of record."""
     if opened.setup.mode == RowMode.SOURCE:
         return [(sources.FACT + one.key, str(one.title)) for one in (opened.source.columns if opened.source else ())]
     known = opened.catalogue
@@ -81,7 +81,7 @@ def list_data_source_choices(opened: OpenForm) -> Choices:
 
 
 def list_slot_source_choices(opened: OpenForm, slot: Slot, of_facts: Choices) -> Choices:
-    """Return all choices for filling one slot: constants, serial numbers and data fields."""
+    """Return all choices for filling one form field: constants, serial numbers and data fields."""
     found = [(sources.EMPTY, _("留空")), (sources.TYPED, _("统一填写"))]
     if slot.blank and opened.setup.mode != RowMode.ONE:
         return [*found, (sources.PLACE, _("填报单位的名称")), (sources.TODAY, _("填表当天的日期"))]

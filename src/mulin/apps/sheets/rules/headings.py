@@ -44,7 +44,7 @@ _BESIDE_A_NAME = re.compile(".*关系|称谓|.*单位|职务|职业")
 
 
 def is_about_third_party(slot: Slot) -> bool:
-    """Return whether a slot's headings or hint refer to somebody other than the row's resident."""
+    """Return whether a form field's headings or hint refer to somebody other than the row's resident."""
     aside = slot.hint if re.fullmatch(r"[（(]?.{2,7}?[）)]?", slot.hint) and "本人" not in slot.hint else ""
     if slot.blank and (slot.blank.line or "家庭成员" in "".join(slot.heads[:-1])):
         return True
@@ -52,7 +52,7 @@ def is_about_third_party(slot: Slot) -> bool:
 
 
 def _infer_source_from_heading(slot: Slot, find: FindFact) -> str:
-    """Return the source that a slot's own headings name, ignoring neighbouring columns."""
+    """Return the data source that a form field's own headings name, ignoring neighbouring columns."""
     *groups, heading = slot.heads or ("",)
     if _HOUSEHOLD_NUMBER.fullmatch(heading):
         return HOUSEHOLD_SERIAL
@@ -89,7 +89,7 @@ def _is_mark_key(key: str) -> bool:
 
 
 def propose_slot_sources(slots: Sequence[Slot], find: FindFact) -> dict[str, str]:
-    """Propose a source for each slot. A plain 电话 after a third party's name is theirs and stays empty."""
+    """Propose each form field's data source; a bare "phone" after another person's name is theirs, left empty."""
     read = {slot.key: _infer_source_from_heading(slot, find) for slot in slots}
     own_name_follows = FACT + "name" in read.values()
     proposed: dict[str, str] = {}
@@ -139,14 +139,14 @@ def propose_list_mode(sources: Iterable[str], texts: str) -> RowMode:
 
 
 def drop_ambiguous_household_columns(slots: Sequence[Slot], proposed: dict[str, str]) -> dict[str, str]:
-    """Leave a household list's columns like 是否残疾 unfilled, since they may mean the head or any member."""
+    """Leave columns like "disabled?" unfilled in a household list: they may mean its head or any member."""
     personal = {FACT + key for key in ("mark.disabled", "mark.veteran", "party")}
     unclear = {slot.key for slot in slots if slot.label.startswith("是否") and proposed.get(slot.key) in personal}
     return {key: EMPTY if key in unclear else source for key, source in proposed.items()}
 
 
 def map_slots_to_source_columns(slots: Sequence[Slot], source: RowSource) -> dict[str, str]:
-    """Propose a source for each slot of a sheet whose rows are records other than residents."""
+    """Propose the data for each field of a form whose rows are records other than residents."""
     keys = {heading: column.key for column in source.columns for heading in column.headings}
     proposed = {}
     for slot in slots:

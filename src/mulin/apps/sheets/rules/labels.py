@@ -54,13 +54,13 @@ TOTAL = re.compile("[合总小]计|全(?:街道|社区|镇|村)|总数")
 
 @dataclass(frozen=True)
 class Measure:
-    """The residents that a count table's label denotes; `households` is None if it names no counting unit."""
+    """The criteria for whom a table label counts; `households` is None if it says neither people nor homes."""
 
     conditions: tuple[Condition, ...] = ()
     households: bool | None = None
 
     def combine_with(self, other: Measure) -> Measure:
-        """Combine two measures' conditions; `other`, the nearer label, decides whether households are counted."""
+        """Combine two labels' counting criteria; `other`, the nearer one, decides whether households are counted."""
         households = self.households if other.households is None else other.households
         return Measure(tuple(dict.fromkeys((*self.conditions, *other.conditions))), households)
 
@@ -93,7 +93,7 @@ def _parse_age_range(text: str) -> tuple[Condition, int] | None:
 
 
 def parse_count_label(label: str, vocabulary: Mapping[str, Condition], *, title: bool = False) -> Measure | None:
-    """Parse a label into resident conditions; return None if any part is unknown, as 空巢 in 空巢老人."""
+    """Parse a table label into conditions on residents; None if any word is unknown, such as "empty-nest"."""
     text = re.sub(
         "[一二三四五六七八九十]+(?=周?岁|[-~至到])",
         lambda found: convert_chinese_numerals(found[0]),

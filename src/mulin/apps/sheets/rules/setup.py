@@ -17,7 +17,7 @@ from mulin.engines.workbook import Blank, Column, Document, Layout, Row
 
 
 class RowMode(StrEnum):
-    """The meaning of one row in a form.
+    """What one row of a form stands for, such as a person, a household or another kind of record.
 
     For `SOURCE`, `FormSetup.source` names a source of `core.exports.row_sources`.
     """
@@ -58,25 +58,25 @@ class Slot:
 
     @property
     def choices(self) -> tuple[str, ...]:
-        """Return the entries of the slot's drop-down or code list, or the labels of its checkboxes."""
+        """Return the entries of the form field's drop-down or code list, or the labels of its checkboxes."""
         part = self.column or self.blank
         return part.choices if part else ()
 
     @property
     def hint(self) -> str:
-        """Return the form's instruction for filling this slot."""
+        """Return the form's printed instruction for filling in this field."""
         part = self.column or self.blank
         return part.hint if part else ""
 
     @property
     def writable(self) -> bool:
-        """Return whether the slot takes a value: not a formula, locked, or reserved for a seal or signature."""
+        """Return whether the form field takes a value: not a formula, locked, or kept for a seal or signature."""
         return self.column.writable if self.column else not (self.blank and self.blank.reserved)
 
 
 @dataclass(frozen=True)
 class SlotAssignment:
-    """The source that fills a slot. `codes` maps roll values to confirmed codes; "" leaves a cell empty."""
+    """The data source chosen for a form field, with the code confirmed for each value ("" for an empty cell)."""
 
     source: str = EMPTY
     text: str = ""
@@ -84,7 +84,7 @@ class SlotAssignment:
 
     @property
     def fact(self) -> str:
-        """Return the key of the resident fact that this source reads, or an empty string."""
+        """Return the key of the resident data field that fills this form field, or an empty string."""
         return self.source.split(":")[1] if self.source.startswith((FACT, HEAD, OR_NO, IS)) else ""
 
 
@@ -113,7 +113,7 @@ class FormSetup:
     first_day: str = ""
 
     def get(self, slot: Slot) -> SlotAssignment:
-        """Return a slot's assignment; an unassigned or read-only slot gets an empty one."""
+        """Return the data source assigned to a form field; an unassigned or read-only field gets an empty one."""
         return self.slots.get(slot.key, SlotAssignment()) if slot.writable else SlotAssignment()
 
     def to_json(self) -> str:
@@ -127,7 +127,7 @@ class FormSetup:
         return cls(**{**stored, "slots": {key: SlotAssignment(**one) for key, one in stored["slots"].items()}})
 
     def strip_local_values(self) -> FormSetup:
-        """Return the setup for other communities: without typed values, places, and 否 for unrecorded marks."""
+        """Return the setup for other communities: no typed values, places, or "no" for unrecorded status flags."""
         slots = {
             key: SlotAssignment(AS_LABELLED)
             if _LOCAL.search(one.source)
@@ -138,7 +138,7 @@ class FormSetup:
 
 
 def list_form_slots(form: Layout | Document) -> list[Slot]:
-    """Return a form's columns, count table rows and blanks as slots; duplicate headings are numbered."""
+    """Return a form's fillable columns, count table rows and blanks; duplicate headings are numbered."""
     seen: Counter[str] = Counter()
     slots = []
     for part in _generate_raw_slots(form):

@@ -37,7 +37,7 @@ class Word:
 
 @dataclass(frozen=True)
 class NotRecorded:
-    """A detail that does not exist because the resident lacks the mark; written as the form's "none"."""
+    """A detail of a status, such as disability, that the resident does not have; written as the form's "none"."""
 
 
 Value = str | int | bool | date | Word | tuple[Word, ...] | NotRecorded | None
@@ -46,7 +46,7 @@ WrittenValue = str | int | Decimal | bool | date | list[str] | None
 
 @dataclass(frozen=True)
 class FormattedValue:
-    """A value to write. `word` is the roll's value if it needs a code; `asks` is true until confirmed."""
+    """A value to write into a form, with the original if it needs a code and whether that awaits confirmation."""
 
     value: WrittenValue
     word: str = ""
@@ -140,7 +140,7 @@ def _format_marks(words: tuple[Word, ...], slot: Slot, assignment: SlotAssignmen
 def format_value_for_slot(
     value: Value, slot: Slot, assignment: SlotAssignment, *, title: str = "", notes: str = ""
 ) -> FormattedValue:
-    """Format a value as a slot expects. `title` names the fact, for lists that offer 党员 instead of 是."""
+    """Format a value as a form field expects; `title` serves lists that offer "Party member" instead of "yes"."""
     if isinstance(value, bool):
         spelt = _format_yes_no(slot, assignment, title, value=value)
     elif isinstance(value, Word):

@@ -179,7 +179,7 @@ def record_survey_answer(
 def _record_text_as_voice(
     survey: Survey, kept: SurveyAnswer, words: Mapping[str, str], *, by: Viewer, now: datetime, key: str
 ) -> str:
-    """Record free-text answers as a voice, anonymous but for its receipt unless the survey asks for names."""
+    """Record free-text answers as a report (voice), anonymous but for its receipt unless the survey asks names."""
     slip = intake.record_voice(
         by=by if kept.by or survey.named else ANONYMOUS,
         now=now,
@@ -194,7 +194,7 @@ def _record_text_as_voice(
 
 
 def build_receipt_token(key: str) -> str:
-    """Derive, from a survey form's token, the token for the receipt of its free-text voice."""
+    """Derive, from a survey form's token, the receipt token for the report (voice) made of its free text."""
     return f"{key}-voice" if key else ""
 
 
@@ -203,7 +203,7 @@ class Answered(Refusal):
 
 
 def _supersede_earlier_answer(invitation: Invitation, *, proxy: bool, instead: bool, now: datetime) -> None:
-    """Mark a proxy's answer, or one to be changed on request, as replaced; refuse any other repeat."""
+    """Mark an earlier answer as replaced if a proxy gave it or a change is requested; refuse other repeats."""
     earlier = invitation.answers.filter(replaced_at__isnull=True).first()
     if earlier is None:
         return
@@ -219,7 +219,7 @@ def _supersede_earlier_answer(invitation: Invitation, *, proxy: bool, instead: b
 def convert_comment_to_voice(
     *, pk: int, place: Place, speaker: Speaker, by: Viewer, now: datetime, key: str = ""
 ) -> Receipt:
-    """Record a survey comment as a voice, after a worker obtained the respondent's agreement."""
+    """Record a survey comment as a resident's report (voice), after a worker got the respondent's agreement."""
     with transaction.atomic():
         row = SurveyWords.objects.select_for_update(of=("self",)).select_related("answer").filter(pk=pk).first()
         if (

@@ -102,7 +102,7 @@ def _print_questionnaires(request: Request, one: Survey, rows: Sequence[Invitati
 
 
 def _record_visit(request: Request, rows: QuerySet[Invitation]) -> HttpResponse:
-    """Record a visit outcome sent by a row's button, or by the older form with `door` and `outcome`."""
+    """Record the outcome of a survey visit to a household, sent by a table row's button or the older form."""
     door = {"pk": request.POST["door"]} if "door" in request.POST else {"uuid": request.GET.get("household", "")}
     try:
         row = rows.get(**door)

@@ -233,7 +233,7 @@ def _build_survey_links(one: Survey, *, runs: bool) -> dict[str, Link]:
 
 
 def _choose_next_step(one: Survey, actions: dict[str, Action], links: dict[str, Link]) -> str | Link:
-    """Choose a survey page's primary button; while it runs, the template shows "start a stack" instead."""
+    """Choose a survey page's primary button; a running survey shows the one for entering paper forms instead."""
     if one.state == Survey.State.PUBLISHED:
         return links["survey"]
     if not actions:

@@ -152,7 +152,7 @@ def _build_cross_tables(plain: dict[str, Any], places: dict[str, str], asked: ru
 
 
 def _format_statement_shares(plain: dict[str, Any]) -> str:
-    """Format the shares of the answers to one statement, omitting suppressed ones."""
+    """Format the shares who agree, disagree or are unsure about a survey statement, omitting suppressed ones."""
     said = [
         f"{label} {round_permille_to_percent(row['permille'])}%"
         + (_("（%(doubt)s）") % {"doubt": describe_margin_of_error(row)} if describe_margin_of_error(row) else "")

@@ -80,7 +80,7 @@ class ResponseCounts:
 
     @property
     def thin(self) -> bool:
-        """Return whether there are too few answers for three options all to be shown."""
+        """Return whether there are too few answers to show all results of even a three-option question."""
         return max(self.sampled, self.apart) < 3 * survey_results.MIN_CELL_SIZE
 
 
@@ -221,13 +221,13 @@ def list_stack_answers(viewer: Viewer, survey: Survey, stack: uuid.UUID) -> Quer
 
 
 def find_latest_stack_answer(viewer: Viewer, survey: Survey, *, since: datetime) -> SurveyAnswer | None:
-    """Return the answer that the viewer last entered in a stack since a given time, or None."""
+    """Return the answer that the viewer last typed in from a stack of paper forms since a given time, or None."""
     rows = survey.answers.filter(by=viewer.ref, stack__isnull=False, at__gte=since)
     return rows.order_by("-pk").first()
 
 
 def get_answer_voice_number(answer: SurveyAnswer | None) -> str:
-    """Return the number of the voice made from an answer's free text; empty if there is none."""
+    """Return the number of the resident's report (voice) made from an answer's free text; empty if none."""
     found = answer.words.exclude(voice="").values_list("voice", flat=True).first() if answer else None
     return found or ""
 

@@ -20,7 +20,7 @@ def list_agreement_labels() -> list[str]:
 
 
 def get_verdict_headings() -> dict[str, str]:
-    """Return the heading of each verdict on a statement, in display order."""
+    """Return the heading for each level of agreement with a survey statement, in display order."""
     return {
         SHARED: _("几乎都同意的"),
         REFUSED: _("几乎都不同意的"),
@@ -31,7 +31,7 @@ def get_verdict_headings() -> dict[str, str]:
 
 
 def classify_agreement(answers: Sequence[int], weights: Sequence[int]) -> str:
-    """Classify a statement by its answers; passes count in the total, so silence never makes agreement.
+    """Classify how far respondents agree with a statement; "not sure" counts in the total, never as agreement.
 
     >>> [classify_agreement([1, 2, 3], weights) for weights in ([8, 1, 1], [7, 0, 3], [3, 3, 4], [1, 9, 0])]
     ['shared', 'open', 'divides', 'refused']

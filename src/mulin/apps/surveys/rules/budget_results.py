@@ -30,7 +30,7 @@ def describe_budget_rule(asked: Question) -> str:
 def allocate_survey_budget(
     asked: Question, ballots: Sequence[Sequence[int]], hidden: Collection[int]
 ) -> dict[str, Any]:
-    """Allocate a budget by the announced rule, omitting any figure that reveals a `hidden` option's ticks."""
+    """Allocate a budget by the announced rule, omitting any figure that reveals a suppressed option's votes."""
     prices = {str(number): cost for number, cost in enumerate(asked.costs, 1)}
     rule = budget.equal_shares if asked.rule == SHARES else budget.most_ticks
     found = rule(prices, [map(str, ballot) for ballot in ballots], asked.money)

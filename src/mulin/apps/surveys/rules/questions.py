@@ -34,7 +34,7 @@ Values = dict[str, list[int]]
 
 @dataclass(frozen=True)
 class Question:
-    """A survey question; `most` limits the ticks, and it is asked only if `when` was answered with `among`.
+    """A survey question, with any limit on ticks and any earlier answer on which asking it depends.
 
     Options are numbered from 1, on the screen, on paper and in the stored answer. A budget has the `costs` of its
     options and the `money` in hundredths of its `unit` (none: yuan), and the `rule` that decides. A scale has the

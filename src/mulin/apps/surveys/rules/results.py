@@ -88,7 +88,7 @@ def tabulate_all_questions(
     *,
     weighted: bool,
 ) -> list[dict[str, Any]]:
-    """Tabulate all questions so that none reveals what another suppresses.
+    """Tabulate all survey questions so that no result reveals a small count hidden in another for privacy.
 
     The number who answered a conditional question is nearly the number who chose the option it depends on.
     Where that option is suppressed, overall or in a group, so is the conditional question.
@@ -253,7 +253,7 @@ def tabulate_question(
 def _tabulate_statement(
     asked: Question, place: int, given: Sequence[CountedAnswer], *, weighted: bool
 ) -> dict[str, Any]:
-    """Tabulate one statement as a question of its own, never by group."""
+    """Tabulate one agree/disagree statement as a question of its own, never broken down by group."""
     key = f"{asked.key}.{place + 1}"
     said = [replace(one, values={key: [answer]}) for one in given if (answer := one.values[asked.key][place])]
     plain = tabulate_question(Question(key, rules.ONE, "", agreement.ANSWERS), said, {}, weighted=weighted)
@@ -273,7 +273,7 @@ def _tabulate_budget_question(asked: Question, given: Sequence[CountedAnswer], *
 
 
 def _may_show_count(count: int, whole: int) -> bool:
-    """Return whether a multi-select count may be shown: choosers and the rest are each zero or enough."""
+    """Return whether an option's count is safe to publish: choosers and others each number zero or enough."""
     return all(part == 0 or part >= MIN_CELL_SIZE for part in (count, whole - count))
 
 

@@ -23,7 +23,7 @@ from mulin.engines.ledger import Command, in_force
 
 
 def _compute_storage_room(heir: Holder, now: datetime) -> int | None:
-    """Return how many more minutes an heir may store under today's rules, or None if unlimited."""
+    """Return how many more minutes an heir's time-bank card may hold under today's rules; None if unlimited."""
     rules, hers = (
         in_force(ledger_store.list_ledger_policies(), ledger_store.to_ledger_timestamp(now)),
         Account.objects.get(pk=heir.account),

@@ -41,7 +41,7 @@ def require_still_resident(person: Person, other: Person | None = None) -> None:
 
 
 def require_uninvolved_worker(by: Viewer, *people: Person | None) -> None:
-    """Refuse a worker who would decide about their own card or their own help."""
+    """Refuse a worker who would decide about their own time-bank card or their own session of help."""
     require(
         not is_participant(by, {str(person.uuid) for person in people if person}),
         _("这件事和您自己有关，要请同事来办。"),
@@ -132,7 +132,7 @@ def freeze_or_thaw_account(*, row: Holder, kind: str, by: Viewer, now: datetime)
 
 
 def replace_lost_card(*, row: Holder, lost: int, by: Viewer, now: datetime) -> Holder:
-    """Give a holder a new card number in place of the `lost` one.
+    """Give a time-bank account holder a new card number in place of the lost one.
 
     The account and its savings stay; a repeated submission changes nothing.
     """

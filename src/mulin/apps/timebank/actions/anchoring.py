@@ -8,7 +8,7 @@ from mulin.core.records.models import Chain
 
 
 def anchor_ledger_head() -> None:
-    """Add the ledger's current head to the hashes that the next daily check code covers."""
+    """Add the time-bank ledger's latest hash to the hashes that the next daily check code covers."""
     head = Head.objects.exclude(number=0).values_list("number", "hash").first()
     if head and not Chain.objects.filter(name=CHAIN, seq=head[0]).exists():
         number, code = head

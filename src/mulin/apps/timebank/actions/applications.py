@@ -47,7 +47,7 @@ def create_card_application(
     service: str = "",
     key: str = "",
 ) -> Application:
-    """Record an application to change a time-bank card; somebody who did not enter it decides."""
+    """Record an application to change a time-bank card, to be decided by somebody who did not enter it."""
     if str(person.uuid) != by.person or kind in SETTLEMENT_KINDS:
         require_permission_at(by, MANAGE_HOURS_PERMISSION, person.place_path)
     require(kind in Kind.values, _("请选要做什么。"))

@@ -102,7 +102,7 @@ def on_help_confirmed(event: HelpConfirmed) -> None:
 
 
 def build_ledger_evidence(row: Help) -> Visit:
-    """Build the record of a help that the ledger checks before it credits any hours."""
+    """Build the record of a session of help that the ledger checks before it credits any hours."""
     times = (row.planned_at, row.planned_from, row.planned_until, row.began, row.ended)
     return Visit(
         str(row.uuid),
@@ -116,7 +116,7 @@ def build_ledger_evidence(row: Help) -> Visit:
 
 
 def compute_earned_minutes(row: Help, policies: tuple[Policy, ...] | None = None) -> int:
-    """Return the minutes that a help may earn, from its plan, its real times and that day's rate; 0 if none."""
+    """Return the minutes a session of help may earn, from its plan, real times and that day's rate; 0 if none."""
     if row.began is None or row.helper is None:
         return 0
     policy = in_force(
@@ -128,7 +128,7 @@ def compute_earned_minutes(row: Help, policies: tuple[Policy, ...] | None = None
 
 
 def list_help_participants(row: Help) -> set[str]:
-    """Return the uuids of everybody who took part in a help and therefore must not approve it."""
+    """Return the uuids of everybody who took part in a session of help and therefore must not approve it."""
     people = {str(person.uuid) for person in (row.helper, row.served) if person is not None}
     return people | {row.arranger, row.recorder, row.confirmer, *row.earlier.split()}
 
@@ -167,12 +167,12 @@ def _build_credit_command(row: Help, by: Viewer, now: datetime, accounts: dict[i
 
 
 def _may_approve_late(row: Help) -> bool:
-    """Return whether a correction, an objection or a stated reason justifies approving a help late."""
+    """Return whether a correction, objection or stated reason justifies approving a session of help late."""
     return bool(row.turn > 1 or row.answer or row.late_why)
 
 
 def _apply_ledger_result(row: Help, result: Result, by: Viewer, now: datetime) -> None:
-    """Copy the ledger's result onto a help row, and notify a recipient who paid from a card."""
+    """Copy the ledger's result onto a session of help, and notify a recipient who paid from a card."""
     row.why = get_review_reason([result])
     row.home_path = get_community_path(row.helper.place_path) if row.helper else ""
     row.state = State.HELD if row.why else State.CREDITED
@@ -182,7 +182,7 @@ def _apply_ledger_result(row: Help, result: Result, by: Viewer, now: datetime) -
 
 
 def approve_help(*, row: Help, by: Viewer, now: datetime, issue_new_hours: bool = False) -> Help:
-    """Approve a help and credit the helper's minutes; anything suspicious is held for a second review.
+    """Approve a session of help and credit the helper's minutes; anything suspicious awaits a second review.
 
     The minutes come from the recipient's card where that was agreed, unless `issue_new_hours` is set
     because the recipient has too few or keeps them.
@@ -203,7 +203,7 @@ def approve_help(*, row: Help, by: Viewer, now: datetime, issue_new_hours: bool 
 
 
 def approve_help_batch(*, uuids: Sequence[UUID], by: Viewer, now: datetime) -> list[tuple[Help, str]]:
-    """Approve several helps in the order they were given; return those refused, each with the reason.
+    """Approve sessions of help in the order they were given; return those refused, each with the reason.
 
     Help that is unconfirmed or already decided is skipped.
     """
@@ -238,7 +238,7 @@ def approve_help_batch(*, uuids: Sequence[UUID], by: Viewer, now: datetime) -> l
 
 
 def review_held_help(*, row: Help, accept: bool, by: Viewer, now: datetime) -> Help:
-    """Settle or void a held credit after a second review by somebody uninvolved."""
+    """Grant or void a time-bank credit that was put on hold, after a second review by somebody uninvolved."""
     with transaction.atomic():
         row = lock_help(row, by, MANAGE_HOURS_PERMISSION)
         if row.state != State.HELD:
@@ -262,7 +262,7 @@ def review_held_help(*, row: Help, accept: bool, by: Viewer, now: datetime) -> H
 
 
 def reject_help(*, row: Help, reason: str, by: Viewer, now: datetime) -> Help:
-    """Reject a help, so that it earns nothing, with a reason that the helper will read."""
+    """Reject a session of help, so that it earns nothing, with a reason that the helper will read."""
     with transaction.atomic():
         row = lock_help(row, by, MANAGE_HOURS_PERMISSION)
         if row.state == State.REFUSED:
@@ -283,7 +283,7 @@ def _select_help_held_before(before: datetime) -> QuerySet[Help]:
 
 
 def expire_held_help(*, now: datetime) -> int:
-    """Reject the held credits that nobody reviewed in time, and return how many."""
+    """Reject the time-bank credits on hold that nobody reviewed in time, and return how many."""
     review_days = (
         max((policy.review_days for policy in ledger_store.list_ledger_policies()), default=0)
         if _select_help_held_before(now).exists()

@@ -31,7 +31,7 @@ RECORDED = (State.GIVEN, State.CONFIRMED, State.HELD, State.CREDITED)
 
 
 def correct_help_times(*, row: Help, began: datetime, ended: datetime, by: Viewer, now: datetime) -> Help:
-    """Correct a help's times; its hours are reversed in full and it must be confirmed and approved again."""
+    """Correct a help session's times; all its hours are reversed and it must be confirmed and approved again."""
     with transaction.atomic():
         row = lock_help(row, by, MANAGE_HOURS_PERMISSION)
         validate_help_times(row, began, ended, now)
@@ -47,7 +47,7 @@ def correct_help_times(*, row: Help, began: datetime, ended: datetime, by: Viewe
 
 
 def correct_help_people(*, row: Help, helper: Person, recipient: Person | None, by: Viewer, now: datetime) -> Help:
-    """Correct a help's helper or recipient; its hours are reversed and it must be confirmed and approved again."""
+    """Correct a help session's helper or recipient; its hours are reversed until confirmed and approved again."""
     with transaction.atomic():
         row = lock_help(row, by, MANAGE_HOURS_PERMISSION)
         require_uninvolved_worker(by, helper, recipient)
@@ -87,12 +87,12 @@ def may_answer_objection(row: Help, by: Viewer) -> bool:
 
 
 def require_impartial_worker(row: Help, by: Viewer) -> None:
-    """Refuse an actor who may not settle an objection to a help."""
+    """Refuse an actor who may not settle an objection to a session of help."""
     require(may_answer_objection(row, by), _("您参与过这件事，要请另一位同事来看。"))
 
 
 def reverse_help_credit(row: Help, by: Viewer, now: datetime) -> None:
-    """Reverse or void whatever the ledger holds for a help. The caller saves the row."""
+    """Reverse or void whatever the ledger holds for a session of help. The caller saves the row."""
     if row.state in {State.CREDITED, State.HELD}:
         require(not is_participant(by, {row.approver}), _("这一笔是您审核的，要请另一位同事来更正。"))
         at, actor = ledger_store.to_ledger_timestamp(now), get_ledger_identity(by)
@@ -115,7 +115,7 @@ def reverse_help_credit(row: Help, by: Viewer, now: datetime) -> None:
 
 
 def on_visit_moved(event: VisitMoved) -> None:
-    """Reverse a corrected visit's hours; it earns nothing until the right resident has confirmed it."""
+    """Reverse the hours of a visit whose people or times were corrected, until the right resident confirms it."""
     row = Help.objects.select_for_update().filter(uuid=event.help).first()
     if row is not None:
         reverse_help_credit(row, Viewer(ref=event.by, person=event.person), event.at)

@@ -38,7 +38,7 @@ def cancel_help_of_departed(*, now: datetime) -> int:
 
 
 def on_person_stayed(event: PersonStayed) -> None:
-    """Restore the help that a mistaken departure cancelled, unless its time has passed or been taken."""
+    """Restore help cancelled when a resident was wrongly recorded as gone, unless its time is past or taken."""
     _withdraw_card_closure(event)
     hers = Q(helper__uuid=event.person) | Q(served__uuid=event.person)
     dropped = Help.objects.filter(hers, state=State.DROPPED, decided_at=event.left_at)
@@ -63,7 +63,7 @@ def on_person_stayed(event: PersonStayed) -> None:
 
 
 def _withdraw_card_closure(event: PersonStayed) -> None:
-    """Withdraw an application to close the person's card, as its decider may not know of the mistake."""
+    """Withdraw the application to close the card of a resident who was wrongly recorded as gone."""
     asked = Application.objects.filter(person__uuid=event.person, state=Application.State.ASKED)
     with override("zh-hans"):
         asked.filter(kind=Application.Kind.CLOSE, asked_at__gte=event.left_at).update(

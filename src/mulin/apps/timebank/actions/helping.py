@@ -36,7 +36,7 @@ UNMATCHED_STATES = (State.ASKED, State.OFFERED)
 
 @dataclass(frozen=True)
 class HelpPlan:
-    """The arrangement of a help: helper, recipient, service and time.
+    """The plan for a session of help: helper, recipient, service and time.
 
     Without a `recipient` the help is for the community itself. With `from_card` the recipient pays with saved
     hours. `risky` work needs the helper's `insurance` first.
@@ -53,14 +53,14 @@ class HelpPlan:
 
 
 def lock_help(row: Help, by: Viewer, permission: str = "read") -> Help:
-    """Lock and reload a help row; raise 404 unless the actor has the permission."""
+    """Lock and reload a session of help; raise 404 unless the actor has the permission."""
     locked = lock_row_or_404(Help, "helper", "served", pk=row.pk)
     gate.require_permission(by, permission, locked)
     return locked
 
 
 def require_no_objection(row: Help) -> None:
-    """Refuse to proceed with a help while its recipient's objection is unanswered."""
+    """Refuse to proceed with a session of help while its recipient's objection is unanswered."""
     require(row.objected_at is None, _("被帮的人说不对。先查清楚、给个答复，才能往下办。"))
 
 
@@ -120,7 +120,7 @@ def describe_missing_rules(at: datetime) -> str:
 def plan_help(
     *, plan: HelpPlan, place_path: str, by: Viewer, now: datetime, row: Help | None = None, key: str = ""
 ) -> Help:
-    """Arrange a help in advance, without which it earns nothing; `row` is the request or offer it fulfils."""
+    """Schedule a session of help, without which it earns nothing; `row` is the request or offer it fulfils."""
     require_permission_at(by, MANAGE_HOURS_PERMISSION, place_path)
     require(plan.service in Service.values, _("请选帮什么忙。"))
     require(plan.recipient is None or plan.recipient.pk != plan.helper.pk, _("帮忙的和被帮的是同一个人，不能记时间。"))
@@ -178,7 +178,7 @@ def plan_help(
 
 
 def validate_help_times(row: Help, began: datetime, ended: datetime, now: datetime) -> None:
-    """Refuse times at which a help cannot have been given.
+    """Refuse times at which a session of help cannot have taken place.
 
     They must be past, overlap the agreed time, and not follow either side's departure or death.
     """
@@ -205,7 +205,7 @@ def record_help_given(
     signed: bool = False,
     late_reason: str = "",
 ) -> Help:
-    """Record when a help was really given; `signed` means that the recipient signed the paper slip.
+    """Record when a session of help really took place; `signed` means the recipient signed for it on paper.
 
     Entering the same slip again, here or at another desk, changes nothing. After the working days that the
     law allows, only a worker can record it, and must say why it is late.
@@ -236,7 +236,7 @@ def record_help_given(
 
 
 def confirm_help(*, row: Help, by: Viewer, now: datetime) -> Help:  # noqa: ARG001 - every action takes `now`
-    """Record that a help took place, confirmed by the recipient or by a worker who asked or was there."""
+    """Record that a session of help took place, confirmed by the recipient or a worker who asked or saw it."""
     actor_is_recipient = bool(by.person) and row.served is not None and str(row.served.uuid) == by.person
     with transaction.atomic():
         row = lock_help(row, by, "read" if actor_is_recipient else MANAGE_HOURS_PERMISSION)
@@ -253,7 +253,7 @@ def confirm_help(*, row: Help, by: Viewer, now: datetime) -> Help:  # noqa: ARG0
 
 
 def cancel_help(*, row: Help, by: Viewer, now: datetime, helper_only: bool = False) -> Help:
-    """Cancel a help that is no longer wanted or came to nothing.
+    """Cancel a session of help that is no longer wanted or came to nothing.
 
     If it is the helper who drops out (in person, or `helper_only` at the counter), the request stays open.
     """
@@ -272,7 +272,7 @@ def cancel_help(*, row: Help, by: Viewer, now: datetime, helper_only: bool = Fal
 
 
 def call_off_help(row: Help, *, still_wanted: bool, by: Viewer, now: datetime) -> None:
-    """Notify both sides, then drop a help or reopen it for another helper. The caller checks the permission."""
+    """Notify both sides, then drop a session of help or reopen it for another helper; no permission check."""
     notices.withdraw_pending_notices(row, now)
     if still_wanted and row.state == State.PLANNED and row.served is not None:
         notices.notify_help_called_off(row, now, by=by, still_wanted=True)

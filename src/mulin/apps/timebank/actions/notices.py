@@ -45,17 +45,17 @@ TO_HELPER = DateWordingStyle(
 
 
 def build_notice_reference(row: Help | Application) -> str:
-    """Return the reference under which notifications about a help or an application are filed."""
+    """Return the reference under which notifications about a session of help or an application are filed."""
     return private_notices.format_arrangement_reference("AX", row.uuid)
 
 
 def withdraw_pending_notices(row: Help, now: datetime) -> None:
-    """Withdraw the unsent notifications about a help."""
+    """Withdraw the unsent notifications about a session of help."""
     private_notices.withdraw_pending_notes([build_notice_reference(row)], now=now)
 
 
 def notify_help_parties(row: Help, texts: TextsBySide, now: datetime, *, by: Viewer = SYSTEM, why: str = "") -> None:
-    """Notify a help's recipient and helper, except whichever of them is the actor."""
+    """Notify the recipient and the helper of a session of help, except whichever of them is the actor."""
     at = row.planned_from or row.asked_at
     with override("zh-hans"):
         params = {
@@ -78,7 +78,7 @@ def notify_help_parties(row: Help, texts: TextsBySide, now: datetime, *, by: Vie
 
 
 def _announce_help(row: Help, now: datetime, by: Viewer, *, arranged: bool, why: str = "") -> None:
-    """Tell both sides that a help is arranged or, if `arranged` is false, cancelled."""
+    """Tell helper and recipient that a session of help is arranged or, if `arranged` is false, cancelled."""
     if row.planned_from is None or row.helper is None:
         return
     with override("zh-hans"):
@@ -103,12 +103,12 @@ def _announce_help(row: Help, now: datetime, by: Viewer, *, arranged: bool, why:
 
 
 def notify_help_planned(row: Help, now: datetime, *, by: Viewer = SYSTEM) -> None:
-    """Tell both sides of a help who comes and when."""
+    """Tell the helper and the recipient of a session of help who comes and when."""
     _announce_help(row, now, by, arranged=True)
 
 
 def notify_help_called_off(row: Help, now: datetime, *, by: Viewer = SYSTEM, still_wanted: bool = False) -> None:
-    """Tell both sides that a help is cancelled; if it is rearranged before they hear, they get only the change."""
+    """Tell both sides a session of help is cancelled; if it is rebooked before they hear, send only the change."""
     _announce_help(row, now, by, arranged=False, why="约的人来不了了，社区再给您找人" if still_wanted else "")
 
 
@@ -127,7 +127,7 @@ def notify_application_decided(row: Application, now: datetime) -> None:
 
 
 def notify_card_replaced(holder: Holder, now: datetime) -> None:
-    """Tell a holder that the card was replaced, in case somebody else reported it lost."""
+    """Tell a time-bank card's owner that it was replaced, in case somebody else reported it lost."""
     with override("zh-hans"):
         text = _("您的爱心储蓄卡挂失了，存的时间都在。新卡请到社区窗口拿。")
     private_notices.queue_personal_notes(

@@ -22,7 +22,7 @@ State, Objection = Help.State, Help.Objection
 
 
 def can_object_to_help(row: Help, now: datetime) -> bool:
-    """Return whether a help can be objected to: it is recorded, or its planned time has passed."""
+    """Return whether a session of help can be disputed: it is recorded, or its planned time has passed."""
     missed = row.state == State.PLANNED and row.planned_until is not None and row.planned_until < now
     return row.served_id is not None and row.objected_at is None and (row.state in RECORDED or missed)
 
@@ -45,7 +45,7 @@ def object_to_help(*, row: Help, objection: str, by: Viewer, now: datetime, word
 
 
 def answer_help_objection(*, row: Help, counts: bool, why: str, by: Viewer, now: datetime) -> Help:
-    """Decide whether a disputed help counts, and tell both sides why.
+    """Decide whether a disputed session of help counts, and tell both sides why.
 
     Wrong times or people are put right in `corrections`. Disputed help is never paid from the recipient's
     card: if it counts, it is approved as new hours. If it does not count and had been requested, the

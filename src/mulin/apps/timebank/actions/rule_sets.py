@@ -56,7 +56,7 @@ def adopt_rule_pack(
     by: Viewer,
     now: datetime,
 ) -> RuleSet:
-    """Put a rule pack in force from a future day; the previous rules end the day before.
+    """Put a preset of time-bank rules in force from a future day; the previous rules end the day before.
 
     The sub-district's `own` figures replace the pack's; `decided` says where they were laid down.
     """

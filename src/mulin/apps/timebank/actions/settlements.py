@@ -32,7 +32,7 @@ def may_manage_all_hours(viewer: Viewer) -> bool:
 
 
 def list_signing_paths(viewer: Viewer) -> set[str]:
-    """Return the places where the viewer's own role manages hours; the sub-district signs for no community."""
+    """Return the places for which the viewer signs hour settlements; the sub-district signs for no community."""
     return {grant.path for grant in viewer.grants if grant.verb == MANAGE_HOURS_PERMISSION}
 
 

@@ -76,7 +76,7 @@ def reverse_posting(*, holder: Holder, number: int, by: Viewer, now: datetime) -
 
 
 def repay_debt(*, holder: Holder, by: Viewer, now: datetime) -> int:
-    """Repay what a correction lent to a card, as far as its balance allows; return the minutes repaid."""
+    """Repay a card's debt from corrected hours, as far as its balance allows; return the minutes repaid."""
     _require_owner_or_worker(holder, by)
     with transaction.atomic():
         Holder.objects.select_for_update().get(pk=holder.pk)

@@ -10,7 +10,7 @@ from mulin.core.records.days import start_of_day, to_local_date
 
 
 def mark_hours_reported(*, before: date, by: Viewer, now: datetime) -> int:
-    """Mark the hours decided before a day in the actor's places as reported, and return how many records.
+    """Mark the hours decided before a day in the actor's places as sent to the volunteer system; count them.
 
     Today's are left out, because they may have been approved after the actor saved the spreadsheet.
     """

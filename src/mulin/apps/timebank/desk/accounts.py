@@ -322,7 +322,7 @@ def _submit_card_use(what: str, person: Person, by: Viewer, form: CardUseForm) -
 
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def use_card_for_holder(request: Request, uuid: UUID, what: str) -> HttpResponse:
-    """Serve the staff form for one use of a resident's card, with only the fields that use needs."""
+    """Serve the staff form for one kind of transaction on a resident's time-bank card, with only its fields."""
     person = _get_resident_or_404(request.viewer, uuid)
     if what not in CARD_USES:
         raise Http404
@@ -351,7 +351,7 @@ def _get_holder_or_404(viewer: Viewer, uuid: UUID) -> Holder:
 
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION)
 def download_holder_statement(request: Request, uuid: UUID) -> HttpResponse:
-    """Return the PDF of a holder's statement in large print, to take home."""
+    """Return the PDF of a resident's time-bank statement in large print, to take home."""
     viewer, now = request.viewer, timezone.now()
     holder = _get_holder_or_404(viewer, uuid)
     return paper.render_card_statement(holder, now=now)

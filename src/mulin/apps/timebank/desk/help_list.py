@@ -52,7 +52,7 @@ EVERYTHING = "all"
 
 
 def format_help_parties(row: Help) -> str:
-    """Return "helper → recipient" for a help, with a placeholder for a missing side."""
+    """Return "helper → recipient" for a session of help, with a placeholder for a missing side."""
     missing = _("待安排")
     served = row.served.name if row.served else missing if row.state == State.OFFERED else _("社区")
     return f"{row.helper.name if row.helper else missing} → {served}"
@@ -149,7 +149,7 @@ def _find_open_help(request: Request) -> Help | None:
 
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def arrange_help(request: Request) -> HttpResponse:
-    """Let staff arrange a help in advance; the `for` parameter names the request or offer that it fulfils."""
+    """Let staff schedule a session of help; the `for` parameter names the request or offer that it fulfils."""
     viewer, row = request.viewer, _find_open_help(request)
     initial: dict[str, Any] = {"day": timezone.localdate()}
     if row is not None:

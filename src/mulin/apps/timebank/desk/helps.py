@@ -109,7 +109,7 @@ def _list_help_timeline(row: Help) -> list[TimelineItem]:
 
 
 def _is_barred_from_next_step(row: Help, viewer: Viewer) -> bool:
-    """Return whether a help's next step needs a colleague, because the viewer took part in an earlier one."""
+    """Return whether a colleague must take a help record's next step, as the viewer had part in an earlier one."""
     if row.objected_at:
         return not corrections.may_answer_objection(row, viewer)
     if row.state == State.GIVEN:
@@ -300,7 +300,7 @@ def _build_help_context(row: Help, viewer: Viewer) -> dict[str, Any]:
 
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def show_help_record(request: Request, uuid: UUID) -> HttpResponse:
-    """Show one help to staff; the slip's QR code leads here, and a task's `?do=next` opens the next step."""
+    """Show staff one session of help; its paper slip's QR code leads here, and `?do=next` opens the next step."""
     viewer, now = request.viewer, timezone.now()
     row = gate.get_visible_or_404(Help.objects.select_related("helper", "served"), viewer, "desk", uuid=uuid)
     record = Record(
@@ -333,7 +333,7 @@ def show_help_record(request: Request, uuid: UUID) -> HttpResponse:
 
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION)
 def download_help_slip(request: Request, uuid: UUID) -> HttpResponse:
-    """Return the PDF of the slip that a helper takes along; its QR code identifies the help, so it counts once."""
+    """Return the PDF time slip that a helper takes along; its QR code names the session, so it counts once."""
     viewer = request.viewer
     row = gate.get_visible_or_404(Help.objects.select_related("helper", "served"), viewer, "desk", uuid=uuid)
     return paper.render_help_slip(request, row)

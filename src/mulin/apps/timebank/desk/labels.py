@@ -72,7 +72,7 @@ def build_state_cell(states: dict[str, tuple[Text, str]], code: str) -> Cell:
 
 
 def build_help_state_cell(row: Help) -> Cell:
-    """Build a table cell for a help's state; an open objection takes precedence."""
+    """Build a table cell for the state of a session of help; an open objection takes precedence."""
     return build_state_cell(HELP_STATES, DISPUTED if row.objected_at else row.state)
 
 

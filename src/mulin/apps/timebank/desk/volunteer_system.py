@@ -26,7 +26,7 @@ from mulin.core.workbench import Action, Cell, Column, Export, Listing, serve_li
 
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def list_unreported_hours(request: Request) -> HttpResponse:
-    """List the unreported hours for export; there are no filters, because all are marked as reported at once."""
+    """List the hours not yet in the national volunteer system; unfiltered, as all are marked reported at once."""
     now = timezone.now()
     rows = select_unreported_help(request.viewer, start_of_day(to_local_date(now)))
     mark = Action(

@@ -44,7 +44,7 @@ class MarkReportedForm(forms.Form):
 
 
 class RuleSetForm(forms.Form):
-    """A form for adopting a rule pack from a given day, optionally with local figures."""
+    """A form for adopting a city's time-bank rules from a given day, optionally with local figures."""
 
     pack = forms.ChoiceField(label=_("参照规则"))
     starts_on = DayField(label=_("生效日期"))

@@ -33,7 +33,7 @@ class HelpRequestForm(forms.Form):
 
 
 class HelpTimesForm(forms.Form):
-    """A form for a help's day and its start and end times."""
+    """A form for the day and the start and end times of a session of help."""
 
     day = DayField(label=_("哪天"))
     starts = ClockField(label=_("几点开始"), initial=time(9))
@@ -41,7 +41,7 @@ class HelpTimesForm(forms.Form):
 
     @classmethod
     def for_help(cls, row: Help, data: QueryDict | None = None, _files: object = None) -> Self:
-        """Build the form with a help's actual times as initial values, or else its planned times."""
+        """Build the form with a help session's actual times as initial values, or else its planned times."""
         starts, ends = row.began or row.planned_from, row.ended or row.planned_until
         if starts is None or ends is None:
             return cls(data)
@@ -57,19 +57,19 @@ class HelpTimesForm(forms.Form):
 
 
 class LateHelpTimesForm(HelpTimesForm):
-    """A form for a help's times after the recording deadline, with the reason for the delay."""
+    """A form for a help session's times after the recording deadline, with the reason for the delay."""
 
     late_why = forms.CharField(label=_("为什么记晚了"), max_length=200, required=False)
 
 
 class HelpSlipForm(HelpTimesForm):
-    """A form for a help's actual times, as a worker copies them from the paper slip."""
+    """A form for a help session's actual times, as a worker copies them from the helper's paper slip."""
 
     signed = forms.BooleanField(label=_("服务单上有服务对象的签名"), required=False)
 
 
 class LateHelpSlipForm(HelpSlipForm, LateHelpTimesForm):
-    """A form for entering a help's paper slip late, with the reason for the delay."""
+    """A form for entering a help session's paper time slip late, with the reason for the delay."""
 
 
 class ObjectionForm(forms.Form):
@@ -91,14 +91,14 @@ class ObjectionAnswerForm(forms.Form):
 
 
 class HelpPeopleForm(forms.Form):
-    """A form for correcting a help's helper and recipient."""
+    """A form for correcting the helper and the recipient of a session of help."""
 
     helper = forms.CharField(label=_("谁去帮忙"), max_length=120)
     served = forms.CharField(label=_("帮谁"), max_length=120, required=False, help_text=_("帮社区办活动的，空着"))
 
 
 class RejectHelpForm(forms.Form):
-    """A form for the reason why a help is rejected."""
+    """A form for the reason why a recorded session of help is rejected."""
 
     why = forms.CharField(label=_("为什么"), max_length=200, help_text=_("志愿者会看到"))
 
@@ -110,7 +110,7 @@ class DeclineApplicationForm(RejectHelpForm):
 
 
 class PlanHelpForm(HelpTimesForm):
-    """A form for arranging a help in advance."""
+    """A form for scheduling a session of help in advance."""
 
     key = TokenField()
     helper = forms.CharField(

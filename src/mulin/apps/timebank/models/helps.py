@@ -64,7 +64,7 @@ class Help(models.Model):
     """
 
     class State(models.TextChoices):
-        """The state of a help."""
+        """The state of a session of help between neighbours."""
 
         ASKED = "asked", _("请人帮忙")
         OFFERED = "offered", _("愿意帮忙")
@@ -129,10 +129,10 @@ class Help(models.Model):
         return str(_("被帮的人说不对，正在查") if self.objected_at else self.get_state_display())
 
     def remember_participants(self, *refs: str) -> None:
-        """Add references that are about to be overwritten to `earlier`, so that those people cannot approve."""
+        """Keep the help record's earlier participants before they are overwritten, so that they cannot approve it."""
         self.earlier = " ".join(sorted({*self.earlier.split(), *refs} - {""}))
 
     @property
     def key(self) -> str:
-        """Return the ledger key of the help's credit; each correction gets a new key."""
+        """Return the ledger key under which a session of help is credited; each correction gets a new key."""
         return str(self.uuid) if self.turn == 1 else f"{self.uuid}:{self.turn}"

@@ -10,7 +10,7 @@ from mulin.apps.timebank.models.helps import Service
 
 
 class Skill(models.Model):
-    """A resident's standing offer of a skill, under a chosen name; the row is the consent and is deleted with it."""
+    """A resident's standing offer of a skill under a chosen name; withdrawing consent to publish deletes it."""
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     person = models.ForeignKey("people.Person", on_delete=models.CASCADE, related_name="+")

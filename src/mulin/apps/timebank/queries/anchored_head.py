@@ -24,7 +24,7 @@ class AnchoredHead:
 
 
 def find_anchored_head() -> AnchoredHead | None:
-    """Return the ledger head recorded in the latest daily check code, or None if there is none yet."""
+    """Return the ledger's row count and last hash as sealed in the latest daily check code, or None."""
     day = find_latest_sealed_day()
     end = json.loads(day.heads).get(CHAIN) if day else None
     return (

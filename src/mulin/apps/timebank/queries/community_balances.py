@@ -47,7 +47,7 @@ def compute_community_balances() -> list[CommunityBalance]:
 
 
 def parse_settlement_lines(row: Clearing) -> dict[str, int]:
-    """Return a settlement's minutes by community path."""
+    """Return each community's minutes in a time-bank settlement, keyed by the community's place path."""
     lines: dict[str, int] = json.loads(row.lines)
     return lines
 

@@ -62,7 +62,7 @@ def list_helper_busy_spans(people: Collection[int], first: datetime, last: datet
 
 
 def select_help_between_same_people(row: Help) -> QuerySet[Help]:
-    """Return the other credited or held help between a help's two people, for its approver to see."""
+    """Return the other credited or held sessions between the same helper and recipient, for the approver."""
     if row.helper_id is None or row.served_id is None:
         return Help.objects.none()
     both = [row.helper_id, row.served_id]

@@ -35,7 +35,7 @@ def find_rules_end_date() -> date | None:
 
 
 def summarise_rule_set(row: RuleSet) -> RuleSetSummary:
-    """Describe a rule set: a city's pack in its own words, the sub-district's own rules from their figures."""
+    """Describe time-bank rules: a city's preset by its own summary, local rules from their numeric limits."""
     pack = load_rule_packs().get(row.pack)
     if pack is not None:
         same = row.figures == canon.to_canonical_json(

@@ -75,7 +75,7 @@ def compute_year_totals(number: int) -> tuple[HoursTotal | None, list[tuple[str,
 
 
 def filter_publishable_totals(found: dict[str, HoursTotal]) -> dict[str, HoursTotal]:
-    """Return the totals that are safe to publish: subtracted from the overall total they leave 0 or 10+ helpers.
+    """Return the totals that identify nobody: subtracted from the overall total they leave 0 or 10+ helpers.
 
     >>> totals = {"a": HoursTotal(9, 9, 12), "b": HoursTotal(9, 9, 30), "c": HoursTotal(1, 1, 3)}
     >>> sorted(filter_publishable_totals(totals))
@@ -91,7 +91,7 @@ def filter_publishable_totals(found: dict[str, HoursTotal]) -> dict[str, HoursTo
 
 
 def get_pool_balance() -> int:
-    """Return the minutes now in the public pool."""
+    """Return the minutes now in the time bank's public pool of donated hours."""
     return Account.objects.filter(kind="pool").aggregate(all=Sum("posted"))["all"] or 0
 
 

@@ -13,7 +13,7 @@ RECORD_DAYS = 10  # working days
 
 
 def compute_recording_deadline(ended: date) -> date:
-    """Return the last day for recording a help that ended on a given day."""
+    """Return the last day for recording a session of help that ended on a given day."""
     return get_cached_calendar().add_working_days(ended, RECORD_DAYS)
 
 

@@ -47,7 +47,7 @@ class RulePack:
 
 @cache
 def load_rule_packs() -> dict[str, RulePack]:
-    """Return all rule packs by code, the default one first."""
+    """Return every city's preset time-bank rules by code, the default preset first."""
     found = []
     for path in sorted(FOLDER.glob("*.toml"), key=lambda path: (path.stem != DEFAULT_PACK, path.stem)):
         data = tomllib.loads(path.read_text(encoding="utf-8"))

@@ -74,13 +74,13 @@ def show_own_card(request: Request) -> HttpResponse:
 
 
 def _get_role_in_help(row: Help, person: Person) -> str:
-    """Return a person's role in a help: `helper` or `served`."""
+    """Return whether a person is the helper (`helper`) or the recipient (`served`) in a session of help."""
     return "helper" if row.helper_id == person.pk else "served"
 
 
 @declare_page_access(signed_in=True, get=False, post=True)
 def request_hours_certificate(request: Request) -> HttpResponse:
-    """Issue the viewer a certificate of hours for this year, the year `before`, or a named year."""
+    """Issue the viewer a certificate of volunteer hours for this year, last year, or a named year."""
     viewer, now = request.viewer, timezone.now()
     asked = request.POST.get("year", "")
     year = to_local_date(now).year - 1 if asked == "before" else helps.parse_year(asked, to_local_date(now))
@@ -102,7 +102,7 @@ def download_own_statement(request: Request) -> HttpResponse:
 
 
 def _handle_help_button(what: str, row: Help, form: HelpTimesForm, by: Viewer) -> None:
-    """Confirm or cancel a help, or record its times, according to the pressed button."""
+    """Confirm or cancel a session of help, or record its times, according to the pressed button."""
     now = timezone.now()
     if what == "confirm":
         helping.confirm_help(row=row, by=by, now=now)
@@ -118,7 +118,7 @@ def _handle_help_button(what: str, row: Help, form: HelpTimesForm, by: Viewer) -
 @declare_page_access(signed_in=True, post=True)
 @never_cache
 def show_own_help(request: Request, uuid: UUID) -> HttpResponse:
-    """Show one of the viewer's helps, where the helper records the times and the recipient confirms or objects."""
+    """Show the viewer's session of help, where the helper records times and the recipient confirms or objects."""
     viewer = request.viewer
     person = get_signed_in_resident(viewer)
     row = gate.get_visible_or_404(helps.select_help_of_person(viewer.person), viewer, "read", uuid=uuid)

@@ -22,7 +22,7 @@ from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 
 
 def _submit_own_card_use(what: str, person: Person, form: CardUseForm, request: Request) -> str:
-    """Make a donation or enter an application, and return the message to show."""
+    """Donate the viewer's time-bank hours or enter a card application, and return the message to show."""
     by, now, data = request.viewer, timezone.now(), form.cleaned_data
     if what == "donate":
         holder = get_own_card(person)
@@ -46,7 +46,7 @@ def _submit_own_card_use(what: str, person: Person, form: CardUseForm, request: 
 @declare_page_access(signed_in=True, post=True)
 @never_cache
 def use_own_card(request: Request, what: str) -> HttpResponse:
-    """Serve the form for one use of the viewer's own hours."""
+    """Serve the form in which residents donate their own time-bank hours or apply to use them."""
     viewer = request.viewer
     person = get_signed_in_resident(viewer)
     if what not in SELF_SERVICE_USES:

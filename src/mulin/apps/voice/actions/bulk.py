@@ -17,7 +17,7 @@ from mulin.core.refusals import Refusal
 def run_bulk_action(
     *, numbers: Iterable[str], step: Callable[[str], object], by: Viewer, now: datetime, key: str = ""
 ) -> None:
-    """Call an action for each number in one transaction. A refusal names the number at which it stopped."""
+    """Run an action on each voice or matter number in one transaction; a refusal names the number that failed."""
     with write_to_register(by=by, now=now):
         if idempotency.claim_form_token(key, now=now) is not None:
             return

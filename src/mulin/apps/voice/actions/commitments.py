@@ -53,7 +53,7 @@ def create_commitment(
 
 
 def _get_first_commitment_day(locked: MatterTransaction, now: datetime) -> date:
-    """Return the day on which the current holder first named a due date, or today if it has not yet."""
+    """Return the day on which a matter's responsible unit first named a due date, or today if it has not yet."""
     first = before = None
     for entry in locked.writer.list_thread_entries(locked.matter.thread):
         if entry.verb in handovers.ACCEPTANCE_EVENT_TYPES:
@@ -93,7 +93,7 @@ def compute_latest_unapproved_date(locked: MatterTransaction, now: datetime) -> 
 
 
 def add_or_reschedule_commitment(locked: MatterTransaction, *, what: str, due: date, now: datetime) -> None:
-    """Add a commitment of the holder, or change the date of its open one with the same wording."""
+    """Add a commitment of the responsible unit, or change the date of its open one with the same wording."""
     clean_due_date(due, now)
     holder = locked.matter.holder
     for promise in locked.state.open_promises:
@@ -149,7 +149,7 @@ def get_commitment_to_reschedule(
 
 
 def find_extension_request(locked: MatterTransaction, commitment: uuid.UUID | None) -> CommitmentState | None:
-    """Return the commitment awaiting an extension, the named one or else the latest; None for a planned matter."""
+    """Return the named or else latest commitment awaiting a deadline extension; None for a planned matter."""
     state = locked.state
     if state.phase is Phase.PLANNED:
         return None

@@ -47,7 +47,7 @@ def clean_due_date(day: date, now: datetime) -> str:
 
 
 def get_response_class_on(code: str, day: date) -> ResponseClass:
-    """Return the version of a response class that is in force on a day."""
+    """Return the version of a response class (a matter's time limit) that is in force on a day."""
     rows = ResponseClass.objects.filter(code=code, starts_on__lte=day).exclude(ends_on__lt=day)
     row = rows.order_by("-starts_on").first()
     if row is None:
@@ -56,7 +56,7 @@ def get_response_class_on(code: str, day: date) -> ResponseClass:
 
 
 def get_matter_response_class(locked: MatterTransaction) -> ResponseClass:
-    """Return the version of the response class under which a matter was opened."""
+    """Return the version of the response class (time limit) under which a matter was opened."""
     return ResponseClass.objects.get(code=locked.state.klass, starts_on=locked.state.klass_from)
 
 
@@ -71,7 +71,7 @@ def compute_response_deadline(row: ResponseClass, start: datetime) -> datetime:
 
 
 def compute_deadline_with_older_voice(locked: MatterTransaction, recorded_at: datetime) -> str:
-    """Return a matter's deadline in ISO form after an older voice joins it, or "" if the deadline is unaffected."""
+    """Return a matter's ISO deadline once an older resident's report joins it, or "" if it is unaffected."""
     state, due = locked.state, locked.state.own_due
     if due is None or state.phase not in UNANSWERED or state.round > 1 or recorded_at >= state.clock_start:
         return ""
@@ -186,7 +186,7 @@ def _list_missed_commitment_matters(now: datetime, today: date) -> QuerySet[Matt
 
 
 def _record_missed_commitments(now: datetime) -> None:
-    """Make the missed commitment the deadline of each matter that has one."""
+    """Set each matter's deadline to the due date of its missed commitment, if it has one."""
     for number in _list_missed_commitment_matters(now, to_local_date(now)):
         with write_to_register(by=SYSTEM, now=now) as writer:
             locked = lock_matter(writer, number)

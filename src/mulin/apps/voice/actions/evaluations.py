@@ -71,7 +71,7 @@ def _require_may_evaluate(by: Viewer, voice: Voice, locked: MatterTransaction, h
 def _check_lateness(
     locked: MatterTransaction, voice_number: str, how: str, filled_on: date | None
 ) -> dict[str, object]:
-    """Return the payload that lets an evaluation count after the window; empty while that is open."""
+    """Return the payload that lets an evaluation count after the evaluation period; empty during that period."""
     now = locked.writer.now
     own_deadline = (
         map_own_deadlines(locked.matter).get(voice_number) if is_window_over(locked.matter, now=now) else None
@@ -107,7 +107,7 @@ def record_evaluation(
     filled_on: date | None = None,
     key: str = "",
 ) -> Matter:
-    """Record a speaker's evaluation: whether heard, whether solved, and how satisfied.
+    """Record a resident's evaluation of a matter: whether they felt heard, it was solved, and how satisfied.
 
     `voice` is the voice's number and `how` an `Evaluation.How`: the speaker submits it with a receipt or card, or
     a worker records it who is neither in the unit nor the voice's recorder. `for_unit` means the speaker was told
@@ -208,7 +208,7 @@ def _close_or_reopen(locked: MatterTransaction, *, window_over: bool) -> None:
 
 
 def recompute_matter_outcome(locked: MatterTransaction) -> None:
-    """Recompute a matter's outcome after an evaluation arrives or voices that had evaluated leave."""
+    """Recompute a matter's outcome after an evaluation arrives or reports that had been evaluated are unlinked."""
     state = locked.state
     if state.phase in JUDGING:
         _close_or_reopen(locked, window_over=False)

@@ -98,12 +98,12 @@ def clean_voice_text(words: str) -> str:
 
 
 def clean_voice_text_and_time(words: str, heard_at: datetime | None, now: datetime) -> tuple[str, datetime]:
-    """Return a voice's text and the time it was heard, both cleaned for storing."""
+    """Return the text of a resident's report (voice) and the time it was received, both cleaned for storing."""
     return clean_voice_text(words), clean_heard_time(heard_at, now)
 
 
 def clean_heard_time(heard_at: datetime | None, now: datetime) -> datetime:
-    """Return the time a voice was heard, by default now; refuse one in the future or over 60 years ago."""
+    """Return when a resident's report was received, by default now; refuse the future or over 60 years ago."""
     heard = heard_at or now
     if heard > now + timedelta(minutes=5):
         raise Refusal(_("听到的时间不能在将来。"))
@@ -305,7 +305,7 @@ def confirm_recorded_words(*, number: str, by: Viewer, now: datetime) -> Voice:
 def close_waiting_voice(
     writer: RegisterWriter, voice: Voice, state: str, event_type: str, payload: dict[str, object]
 ) -> Voice:
-    """Move an already locked waiting voice to its final state and write the entry."""
+    """Move an already locked, unhandled report (voice) to its final state and write the register entry."""
     if voice.state != Voice.State.WAITING:
         raise Refusal(_("这条诉求已经处理过了：%(state)s。") % {"state": voice.staff_state})
     voice.state, voice.due_at = state, None
@@ -317,7 +317,7 @@ def close_waiting_voice(
 
 
 def answer_voice_directly(*, number: str, text: str, by: Viewer, now: datetime) -> Voice:
-    """Answer a voice on the spot, without a matter; the speaker reads the answer with the receipt."""
+    """Answer a resident's report at once, opening no matter; the resident reads the answer with the receipt."""
     if not text.strip():
         raise Refusal(_("请写下怎么答复的，反映人凭回执能看到。"))
     with write_to_register(by=by, now=now) as writer:
@@ -338,7 +338,7 @@ def refer_voice_elsewhere(*, number: str, where: str, by: Viewer, now: datetime)
 
 
 def withdraw_voice(*, number: str, by: Viewer, now: datetime, forget: bool = False) -> Voice:
-    """Withdraw one's own voice; a matter with other voices continues. `forget` also erases the words."""
+    """Withdraw one's own report (voice); a matter with other reports continues. `forget` also erases the text."""
     with write_to_register(by=by, now=now) as writer:
         locked_matter = speakers.lock_matter_of_voice(writer, number)
         voice = lock_voice(number)

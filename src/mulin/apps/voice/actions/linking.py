@@ -70,7 +70,7 @@ def _require_waiting(voice: Voice) -> None:
 
 
 def find_repeat_speakers(locked: MatterTransaction, voices: Sequence[Voice]) -> dict[str, str]:
-    """Map each of these voices whose speaker has already spoken on the matter to that speaker's first voice."""
+    """Map each report by somebody who has already reported on the matter to that person's first report."""
     if not voices:
         return {}
     here = [number for number in locked.state.heard if number not in locked.state.following]
@@ -109,7 +109,7 @@ def attach_voices_to_matter(
 def link_voice_to_matter(
     *, voice: str, matter: str, by: Viewer, now: datetime, reason: str = "", same: bool = False
 ) -> Matter:
-    """Link a waiting voice to an existing matter; the older clock governs.
+    """Link a waiting report (voice) to an existing matter; the deadline counts from the older of the two.
 
     With `same`, the community's waiting voices with identical text are linked too. A voice changes the
     matter's clock and who evaluates it, so another community's matter needs the permission there as well.
@@ -184,7 +184,7 @@ def record_voice_about_matter(*, about: str, record: Callable[[], Receipt], by: 
 
 
 def build_unlink_payload(locked: MatterTransaction, voice: Voice, reason: str) -> dict[str, Any]:
-    """Build the entry payload for unlinking a voice; if it was the oldest, the oldest remaining sets the clock."""
+    """Build the payload for unlinking a report from a matter; the deadline then counts from the oldest left."""
     state = locked.state
     payload: dict[str, Any] = {"voice": voice.thread.number, "reason": reason}
     stay = [number for number in state.voices if number != voice.thread.number]

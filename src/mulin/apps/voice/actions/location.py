@@ -56,7 +56,7 @@ NOWHERE = ProblemLocation()
 
 
 def parse_problem_location(text: str, *, home: Place, at_home: bool = False, door: str = "") -> ProblemLocation:
-    """Build a location from the text of a speaker who lives at `home`, or at an unknown `door`.
+    """Build a problem's location from a resident's description, using their home or typed door as context.
 
     `at_home` means the problem is in the speaker's home, and the speaker agrees that the unit sees the door.
     """

@@ -29,12 +29,12 @@ def require_active_voice(voice: Voice) -> None:
 
 
 def require_speaker_or_worker(by: Viewer, voice: Voice) -> None:
-    """Raise `Http404` unless the viewer is a voice's speaker or may record voices there."""
+    """Raise `Http404` unless the viewer made this report (voice) or may record reports at its place."""
     if not (gate.has_permission(by, "own", voice) or gate.has_permission(by, "voice.record", voice)):
         raise Http404
 
 
 def get_represented_speaker(by: Viewer, voice: Voice) -> str:
-    """Return the uuid of the speaker for whom the viewer acts; "" if that is the viewer or is not registered."""
+    """Return the uuid of the report's author for whom the viewer acts; "" if it is the viewer or unregistered."""
     person = str(voice.speaker.uuid) if voice.speaker else ""
     return "" if by.person == person or gate.has_permission(by, "own", voice) else person

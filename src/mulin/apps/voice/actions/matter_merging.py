@@ -119,7 +119,7 @@ def merge_matters(*, number: str, into: str, by: Viewer, now: datetime, reason: 
 
 
 def unmerge_matter(*, number: str, by: Viewer, now: datetime, reason: str) -> Matter:
-    """Undo a merge, even after the other matter was delivered and evaluated, restoring voices and both clocks.
+    """Undo a merge of two matters, even after delivery and evaluation, restoring reports and both deadlines.
 
     The matter returns to its earlier phase, with its commitments. A voice that was unlinked meanwhile stays
     out. Its speakers' evaluations of the other matter stay in the register but no longer count there: the

@@ -109,7 +109,7 @@ def on_resolution_in_force(event: ResolutionInForce) -> None:
 
 
 def _redact_duty_text(event: ResolutionInForce, matter: Matter) -> str:
-    """Return a duty's text, or a reference to its resolution if the text names a speaker's door."""
+    """Return the text of a resolution's task, or only a reference if it names a reporting resident's door."""
     try:
         forbid_speaker_addresses(
             {"what": event.what}, Voice.objects.filter(links__matter=matter, links__undone_at=None)
@@ -140,7 +140,7 @@ def on_resolution_revoked(event: ResolutionRevoked) -> None:
 
 
 def list_agenda_speakers(topics: AgendaTopics) -> Iterator[Recipient]:
-    """Yield, as recipients, the speakers of the matters and voices on a meeting's agenda."""
+    """Yield, as notification recipients, the residents whose reports or matters are on a meeting's agenda."""
     homes = {number: _resolve_merged_number(number) for number in topics.numbers}
     if matters := [home for home in homes.values() if home]:
         behind = notifying.ACTIVE_VOICES.filter(links__matter__thread__number__in=matters, links__undone_at=None)

@@ -105,7 +105,7 @@ def build_speaker_drafts(voices: Iterable[Voice]) -> list[Addressee]:
 
 
 def _list_matter_voices(matter: int) -> list[Voice]:
-    """Return a matter's active voices, with the columns that `build_speaker_drafts` reads."""
+    """Return a matter's active reports (voices), with the columns needed to notify their authors."""
     return list(ACTIVE_VOICES.filter(links__matter_id=matter, links__undone_at=None))
 
 
@@ -124,13 +124,13 @@ def _list_kept_say_messages(matter: Matter) -> QuerySet[Notification]:
 
 
 def withdraw_kept_say(matter: Matter, state: MatterState, voice: str, now: datetime) -> None:
-    """Stop telling a speaker that she may still assess, under whichever of her voices the message waits."""
+    """Cancel pending messages inviting a resident to evaluate a closed matter, under any of their reports."""
     own_voices = [number for number in state.voices if state.get_speaker_key(number) == state.get_speaker_key(voice)]
     delivery_records.expire_pending_notifications(_list_kept_say_messages(matter).filter(number__in=own_voices), now)
 
 
 def notify_of_kept_say(matter: Matter, state: MatterState, now: datetime) -> None:
-    """Tell the speakers whose own time outlasts the window that they may still assess the closed matter."""
+    """Tell residents whose own evaluation deadline has not passed that they may evaluate the closed matter."""
     deadlines = {
         number: deadline
         for number, deadline in map_own_deadlines(matter).items()
@@ -187,7 +187,7 @@ def notify_matter_speakers(matter: Matter, entries: Sequence[EntryData], writer:
 
 
 def notify_voice_speaker(voice: Voice, entry: EntryData, writer: RegisterWriter) -> None:
-    """Notify one speaker of a new entry on the voice itself."""
+    """Notify the author of a report (voice) of a new register entry on that report itself."""
     with translation.override("zh-hans"):
         text = _("您说的事：%(step)s凭回执能看全部。") % {"step": _describe_step(entry)}
         details = _build_notification_details([entry], "", reverse("voice:slip", args=[voice.thread.number]))

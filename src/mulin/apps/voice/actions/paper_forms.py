@@ -27,7 +27,7 @@ MAX_SHEETS_PER_RUN = 100  # sheets of one print run
 
 
 class Typed(Refusal):
-    """A refusal because the sheet was already typed in; `number` is the resulting register number."""
+    """A refusal because the paper form was already typed in; `number` is the resulting register number."""
 
     def __init__(self, number: str) -> None:
         super().__init__(_("这张表已经录过了，编号 %(number)s。") % {"number": number})

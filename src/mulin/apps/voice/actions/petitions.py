@@ -51,7 +51,7 @@ def _clean_recused_staff(voice: Voice, refs: Iterable[str], now: datetime) -> st
 
 
 def receive_petition(*, number: str, by: Viewer, now: datetime, aside: Sequence[str] = ()) -> Petition:
-    """Refer a waiting voice to the office as a petition, whose deadlines count from the day it was heard."""
+    """Refer a waiting report to the office as a petition, whose deadlines count from the day it was received."""
     with write_to_register(by=by, now=now) as writer:
         voice = lock_voice(number)
         gate.require_permission(by, "matter.open", voice)
@@ -79,7 +79,7 @@ def receive_petition(*, number: str, by: Viewer, now: datetime, aside: Sequence[
 
 
 def _lock_petition(number: str, by: Viewer) -> Petition:
-    """Lock a petition through its voice, whose lock covers it, and check the permission to handle it."""
+    """Lock a petition by locking its underlying report (voice), and check the permission to handle it."""
     voice = lock_voice(number)
     row = get_object_or_404(Petition, voice=voice)
     row.voice = voice
@@ -107,7 +107,7 @@ def issue_petition_letter(
     days: int = 0,
     key: str = "",
 ) -> None:
-    """Issue one of `rules.LETTERS` on a petition.
+    """Issue one of the official letters on a petition, as listed in `rules.LETTERS`.
 
     `authority` is the body that is competent instead, approved the extension, or reviews the decision.
     """

@@ -17,7 +17,7 @@ from mulin.core.records.writing import RegisterWriter, group_entries_by_thread
 
 
 def build_matter_columns(state: rules.MatterState) -> dict[str, Any]:
-    """Return a matter's projected column values, except the holder, which is a foreign key."""
+    """Return a matter's database values from its state, except the responsible unit, which is a foreign key."""
     return {
         "title": state.title,
         "category": state.category,
@@ -47,7 +47,7 @@ def build_matter_columns(state: rules.MatterState) -> dict[str, Any]:
 
 
 def build_round_columns(round_state: RoundState) -> dict[str, Any]:
-    """Return a round's projected column values, except the unit, which is a foreign key."""
+    """Return the database values of one handling round of a matter, except the unit, which is a foreign key."""
     return {
         "started_at": round_state.started_at,
         "answer_due": round_state.answer_due,
@@ -81,7 +81,7 @@ def save_matter_rounds(matter: Matter, round_states: Iterable[RoundState]) -> No
 def save_matter_state(
     writer: RegisterWriter, matter: Matter, state: rules.MatterState, saved_rounds: Collection[RoundState] = ()
 ) -> None:
-    """Save a matter's state to its columns, its thread, and its rounds other than the unchanged `saved_rounds` ones."""
+    """Save a matter's state to its own row, its thread's row, and those of its handling rounds that changed."""
     changed = {name: value for name, value in build_matter_columns(state).items() if getattr(matter, name) != value}
     for name, value in changed.items():
         setattr(matter, name, value)
@@ -122,7 +122,7 @@ def _round_matches_state(row: Round, round_state: RoundState) -> bool:
 
 
 def find_projection_mismatches(matter: Matter, state: rules.MatterState) -> Iterator[str]:
-    """Yield a message for each difference between a matter's rows and the state folded from its entries."""
+    """Yield a message for each difference between a matter's rows and the state replayed from its entries."""
     for name, value in build_matter_columns(state).items():
         stored = getattr(matter, name)
         if stored != value:

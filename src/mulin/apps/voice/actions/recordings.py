@@ -28,7 +28,7 @@ CONVERT = "voice.convert_recording"
 
 
 def check_recording(recording: bytes | ValidatedRecording | None) -> ValidatedRecording | None:
-    """Check a recording, if there is one, before anything is locked."""
+    """Validate a report's audio recording, if there is one, before any row is locked."""
     return None if recording is None else audio.validate_recording(recording)
 
 

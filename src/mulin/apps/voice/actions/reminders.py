@@ -29,7 +29,7 @@ def _apply_supervision_entry(
 
 
 def urge_matter_holder(*, number: str, text: str, due: date, by: Viewer, now: datetime, key: str = "") -> Matter:
-    """Publicly ask a matter's holder to respond by a date; the task stays until the holder records a step."""
+    """Publicly ask a matter's responsible unit to respond by a date; the task stays until it records a step."""
     return _apply_supervision_entry("urged", number, text=text, due=due, by=by, now=now, key=key)
 
 

@@ -61,7 +61,7 @@ def _build_route_message_params(row: Route) -> dict[str, object]:
 
 
 def end_route(*, route: Route, by: Viewer, now: datetime) -> None:
-    """End a route so that it no longer applies from today on; ending it again changes nothing."""
+    """End a rule that routes matters to a unit, from today on; ending it again changes nothing."""
     if not by.can(VERB, route.place_path):
         raise Http404
     day = to_local_date(now) - timedelta(days=1)

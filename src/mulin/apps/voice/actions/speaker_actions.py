@@ -15,7 +15,7 @@ from mulin.core.refusals import Refusal
 
 
 class SpeakerAction(models.TextChoices):
-    """The actions that a speaker can take on their own voice."""
+    """The actions that a resident can take on their own report (voice)."""
 
     MORE = "more", gettext_lazy("补充几句")
     CONFIRM = "confirm", gettext_lazy("看过了，没记错")
@@ -32,7 +32,7 @@ WITH_WORDS = frozenset({SpeakerAction.MORE, SpeakerAction.AGAIN})
 def run_speaker_action(
     *, number: str, what: str, text: str, by: Viewer, now: datetime, for_unit: bool = False, key: str = ""
 ) -> None:
-    """Run one `SpeakerAction` on a voice; `for_unit` means the speaker was told that the unit reads the text."""
+    """Run a resident's action on their own report; `for_unit` means they were told the unit reads the text."""
     if what in WITH_WORDS and not text.strip():
         raise Refusal(_("要补充的话还没有写。"))
     ways: dict[str, Callable[[], object]] = {

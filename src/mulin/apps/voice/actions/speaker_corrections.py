@@ -38,7 +38,7 @@ STAFF_RECORDED_METHODS = (How.PHONE, How.COUNTER, How.PAPER)  # by a worker, for
 
 
 def is_evaluation_removable(judged: Evaluation | None, voice: Voice, hows: Collection[str]) -> bool:
-    """Return whether an evaluation came through this voice by one of these methods and can still be removed."""
+    """Return whether a report's evaluation came by one of the given channels and can still be removed."""
     return judged is not None and judged.voice_id == voice.pk and judged.how in hows and judged.matter.phase in JUDGING
 
 

@@ -50,7 +50,7 @@ def _load_speaker_identities(numbers: Iterable[str]) -> tuple[list[SpeakerIdenti
 
 
 def map_repeat_speakers(numbers: Sequence[str], *, before: Sequence[str] = ()) -> dict[str, str]:
-    """Map each voice of a repeat speaker to that speaker's first voice; `before` are those already linked."""
+    """Map each further report by the same person to their first one; `before` are the reports already linked."""
     return (
         speakers.map_repeats_to_first_voice(_load_speaker_identities([*before, *numbers])[0])
         if len(numbers) + len(before) > 1
@@ -61,7 +61,7 @@ def map_repeat_speakers(numbers: Sequence[str], *, before: Sequence[str] = ()) -
 def update_speaker_marks(
     locked: FoldedTransaction[rules.MatterState], *, judge: Collection[str] = (), unjudged: Collection[str] = ()
 ) -> bool:
-    """Write an entry if the speakers' current identities differ from the register's; return whether one was written.
+    """Record any change in which of a matter's reports share an author or may evaluate; return True if changed.
 
     An outcome already decided stays. The voices in `judge` only followed until now and may evaluate from here
     on, like those whose speaker has since been registered. Those in `unjudged` were evaluated by somebody
@@ -85,7 +85,7 @@ def update_speaker_marks(
 
 
 def save_speaker_marks(matter: Matter, before: dict[str, SpeakerMark], after: dict[str, SpeakerMark]) -> None:
-    """Copy the changed speaker marks of a matter to its `VoiceLink` rows."""
+    """Copy a matter's changed evaluator flags (may evaluate, same author as) to its `VoiceLink` rows."""
     changed = [voice for voice in before.keys() | after.keys() if before.get(voice) != after.get(voice)]
     if not changed:
         return
@@ -97,7 +97,7 @@ def save_speaker_marks(matter: Matter, before: dict[str, SpeakerMark], after: di
 
 
 def find_speaker_mark_mismatches(matter: Matter, state: rules.MatterState) -> Iterator[str]:
-    """Yield a message if the stored speaker marks differ from the entries; `matter` must be read with `LINKS`."""
+    """Yield a message if a matter's stored evaluator flags differ from its entries; load `matter` with `LINKS`."""
     stored = {
         link.voice.thread.number: SpeakerMark(link.same_as.thread.number if link.same_as else "", link.judges)
         for link in matter.links.all()

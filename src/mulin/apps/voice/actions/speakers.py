@@ -39,7 +39,7 @@ def _list_unsettled_matter_numbers(voices: Iterable[Voice]) -> list[str]:
 def refresh_matter_speakers(
     voices: Iterable[Voice], writer: RegisterWriter, *, judge: Collection[str] = (), unjudged: Collection[str] = ()
 ) -> None:
-    """Update the speaker marks of the unsettled matters of voices whose speakers have changed.
+    """Recompute who may evaluate the unsettled matters of reports whose authors have changed.
 
     Call this inside `write_to_register`, with the voices already saved. The voices numbered in `judge` only followed
     and may evaluate from now on; evaluations made through those in `unjudged` were not their speakers'.
@@ -60,7 +60,7 @@ def lock_matter_of_voice(writer: RegisterWriter, number: str) -> MatterTransacti
 
 
 def forbid_interested_withdrawal(by: Viewer, voice: Voice, held: MatterTransaction | None) -> None:
-    """Refuse a withdrawal on a speaker's behalf by the unit or the voice's recorder during the evaluation.
+    """Refuse to let the responsible unit or a report's recorder withdraw it for its author during evaluation.
 
     A withdrawal would remove an evaluation.
     """
@@ -96,7 +96,7 @@ def promote_follower_to_evaluator(*, number: str, by: Viewer, now: datetime) -> 
 
 
 def promote_followers_to_evaluators(voices: Iterable[Voice], writer: RegisterWriter) -> None:
-    """Let those of these voices that only follow their matter evaluate it, since staff have met the speakers."""
+    """Let these reports' authors evaluate their matter instead of only following it, as staff have met them."""
     rows = Voice.objects.filter(pk__in=[voice.pk for voice in voices], links__judges=False, links__undone_at=None)
     if follow := list(rows.select_related("thread").distinct()):
         refresh_matter_speakers(follow, writer, judge=[voice.thread.number for voice in follow])

@@ -29,7 +29,7 @@ from mulin.core.refusals import Refusal
 
 
 def forbid_speaker_addresses(payload: Mapping[str, Any], voices: QuerySet[Voice]) -> None:
-    """Refuse a public payload that names a speaker's door; `voices` is queried only if it names any door."""
+    """Refuse public text that names a reporting resident's door; `voices` is queried only if it names any door."""
     doors = find_doors_in_payload(payload)
     if not doors:
         return
@@ -95,7 +95,7 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
 
 
 def lock_matter(writer: RegisterWriter, number: str) -> MatterTransaction:
-    """Lock and fold a matter inside an open transaction, for the system's steps and actions on several rows."""
+    """Lock a matter and replay its state in an open transaction, for system steps and multi-row actions."""
     matter = lock_row_or_404(Matter, "thread", "holder", thread__number=number)
     state = rules.fold_matter_entries(writer.list_thread_entries(matter.thread))
     assert state is not None  # noqa: S101  a row is created only with an `opened` entry

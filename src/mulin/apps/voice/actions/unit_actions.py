@@ -332,7 +332,7 @@ def undo_acceptance(*, number: str, by: Viewer, now: datetime) -> int:
 
 
 def propose_handover(*, number: str, unit: Group, text: str, by: Viewer, now: datetime, key: str = "") -> Matter:
-    """Ask another unit to take a matter over; until it agrees, the holder stays responsible and the clock runs."""
+    """Ask another unit to take a matter over; until it agrees, the present unit and deadline stay."""
     if not unit.answers or unit.ended_on is not None:
         raise Refusal(_("%(unit)s 现在不承接事项，请另选一家。") % {"unit": unit.title})
     with matter_transaction(number, "answer", by=by, now=now, key=key) as locked:
@@ -348,7 +348,7 @@ def propose_handover(*, number: str, unit: Group, text: str, by: Viewer, now: da
 
 
 def answer_handover(*, number: str, agreed: bool, text: str, by: Viewer, now: datetime) -> Matter:
-    """Accept or refuse a proposed handover; a refused matter stays with its present holder."""
+    """Accept or refuse a proposed handover; a refused matter stays with the unit now responsible."""
     with matter_transaction(number, None, by=by, now=now) as locked:
         if not locked.state.handover:
             raise Refusal(_("没有人申请转派这个事项。"))

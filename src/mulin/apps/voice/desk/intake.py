@@ -100,7 +100,7 @@ def _prefill_speaker(request: Request) -> dict[str, Any]:
 def save_intake_form(
     form: IntakeForm, viewer: Viewer, stack: uuid.UUID | None, now: datetime, *, wrong: Voice | None = None
 ) -> Voice | None:
-    """Record a voice from the intake form, replacing `wrong` if given; return None if the form shows a refusal.
+    """Record a report from the intake form, replacing any mistyped one; None if the form shows a refusal.
 
     Raises
     ------
@@ -209,7 +209,7 @@ def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpRespons
 
 @declare_page_access(verb="voice.record", post=True)
 def show_counter_intake(request: Request) -> HttpResponse:
-    """Show and process the form for recording voices one at a time at the counter."""
+    """Show and process the form for recording residents' reports one at a time at the service counter."""
     return _serve_intake_form(request, None)
 
 

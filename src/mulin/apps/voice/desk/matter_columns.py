@@ -56,7 +56,7 @@ def _build_source_cell(matter: Any) -> Cell:
 
 
 def _build_matter_deadline_cell(matter: Matter, now: datetime) -> Cell:
-    """Build a matter's deadline cell; `promised_on` is the due date of a unit that owes only a part."""
+    """Build a matter's deadline cell; `promised_on` is the due date of a unit that does only part of the work."""
     if matter.phase in JUDGING and matter.window_ends:
         return Cell(note=_("回访截至 %(day)s") % {"day": format_deadline(matter.window_ends)})
     promised_on = getattr(matter, "promised_on", None)
@@ -65,7 +65,7 @@ def _build_matter_deadline_cell(matter: Matter, now: datetime) -> Cell:
 
 
 def build_matter_columns(now: datetime, page: str = "voice:matter_desk", *, communities: bool = False) -> list[Column]:
-    """Return the columns for rows of `annotate_matter_list`; each row links to `page`."""
+    """Return the table columns of the staff list of matters; each row links to `page`."""
 
     def build_title_cell(matter: Matter) -> Cell:
         number = matter.thread.number

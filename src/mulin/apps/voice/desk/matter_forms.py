@@ -79,7 +79,7 @@ def build_review_form(matter: Matter, *form_args: Any) -> forms.Form:
 
 
 def build_assign_form(matter: Matter, *form_args: Any) -> forms.Form:
-    """Build the form for assigning a matter (派单), suggesting the unit that the routes name."""
+    """Build the form for assigning a matter (派单), suggesting the unit that the routing rules name."""
     units = list_units_for_place(matter.place_path)
     suggestions = routes.suggest_units(matter.place_path, [matter.category], units=units, day=timezone.localdate())
     return matter_handling.AssignUnitForm(*form_args, units=units, suggested=suggestions[matter.category])

@@ -118,7 +118,7 @@ def _find_pending_request_step(matter: Matter, viewer: Viewer, offered: set[str]
 
 
 def _find_assignment_step(matter: Matter, offered: set[str]) -> NextStep | None:
-    """Return the next step for a matter that no unit holds; a former holder can still reply."""
+    """Return the next step for a matter without a responsible unit; a former one can still reply."""
     if matter.phase == Phase.MEETING:
         return NextStep(_("多次重办仍未解决，等提交会议讨论。"))
     if matter.phase not in {Phase.OPEN, Phase.RETURNED}:
@@ -140,7 +140,7 @@ def _describe_final_outcome(matter: Matter) -> str:
 def compute_next_step(
     matter: Matter, viewer: Viewer, actions: Mapping[str, Action], now: datetime, *, rings: bool
 ) -> NextStep:
-    """Return who must act next on a matter; `rings` means the viewer may record some speaker's follow-up."""
+    """Return who must act next on a matter; `rings` means the viewer may record a follow-up call on it."""
     offered = {name for name, action in actions.items() if action.offered}
     if matter.phase in {Phase.CLOSED, Phase.MERGED}:
         return NextStep(_describe_final_outcome(matter))

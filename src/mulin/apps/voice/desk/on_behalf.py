@@ -33,7 +33,7 @@ def _get_voice_or_404(viewer: Viewer, number: str) -> Voice:
 
 @declare_page_access(verb="voice.record", post=True)
 def act_for_speaker(request: Request, number: str) -> HttpResponse:
-    """Show a voice with its status, and the form for acting on it at its speaker's request."""
+    """Show a report with its status, and the form in which a worker acts on it at its author's request."""
     viewer = request.viewer
     voice = _get_voice_or_404(viewer, number)
     now = timezone.now()

@@ -50,7 +50,7 @@ _readers: Registry[str, Reader] = Registry()
 
 
 def register_sheet_reader(app: str, reader: Reader) -> None:
-    """Register a reader for the codes on another app's forms; it redirects to their page or returns None."""
+    """Register a handler for codes on another app's paper forms; it redirects to their page or returns None."""
     _readers.add(app, reader)
 
 

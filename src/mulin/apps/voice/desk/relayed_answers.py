@@ -21,7 +21,7 @@ AnyForm = TypeVar("AnyForm", bound=forms.BaseForm)
 
 
 def _list_unit_contact_choices(matter: Matter) -> list[tuple[str, Any]]:
-    """Return the holding unit's accounts and the generic roles as choices, cached on the matter instance."""
+    """Return the responsible unit's accounts and the generic job titles as choices, cached on the matter."""
     cache = vars(matter)
     if "speaking_for_it" not in cache:
         rows = Login.objects.filter(group=matter.holder, is_active=True).order_by("display_name", "pk")

@@ -57,7 +57,7 @@ def _format_route_category(row: Route) -> str:
 
 @declare_page_access(verb=VERB, post=True)
 def list_unit_routes(request: Request) -> HttpResponse:
-    """List current and future routes, with the gaps in them and the form for adding one."""
+    """List current and future rules for routing matters to units, with their gaps and the form for adding one."""
     now = timezone.now()
     today, by = to_local_date(now), request.viewer
     places = Place.objects.filter(kind__in=KINDS).filter(by.build_scope_filter(VERB, "path")).order_by("path")
@@ -104,7 +104,7 @@ def list_unit_routes(request: Request) -> HttpResponse:
 
 @declare_page_access(verb=VERB, post=True)
 def confirm_route_end(request: Request, route: uuid.UUID) -> HttpResponse:
-    """Ask for confirmation, then end a route."""
+    """Ask for confirmation, then end a rule that routes matters to a unit."""
     row = get_object_or_404(Route, uuid=route)
     names = {"place": row.place.title, "category": _format_route_category(row), "unit": row.unit.title}
     action = Action(

@@ -88,7 +88,7 @@ class VoiceActions:
 
     @cached_property
     def following(self) -> str:
-        """Return the next voice's number if the worker is going through the list in turn."""
+        """Return the next report's number if the worker is going through the waiting list one by one."""
         return voices.find_next_waiting_number(self.voice, self.viewer) if self.back == IN_TURN else ""
 
     def _find_next_url(self, default_url: str) -> str:
@@ -105,7 +105,7 @@ class VoiceActions:
             return default_url
 
     def _wrap_triage_step(self, step: Callable[[dict[str, Any]], tuple[str, str]]) -> Callable[[Any], str]:
-        """Wrap a step that ends a voice's waiting and returns a success message and a redirect URL."""
+        """Wrap an action that handles a waiting report and returns a success message and a redirect URL."""
 
         def run_and_redirect(form: Any) -> str:
             try:

@@ -70,7 +70,7 @@ def _build_voice_context(viewer: Viewer, voice: Voice, matter: Matter | None, no
 
 
 def build_voice_record(viewer: Viewer, voice: Voice, now: datetime, **more: Any) -> Record:
-    """Build a voice's record page, which also serves as the subject of actions that have their own URL."""
+    """Build the staff detail page of a resident's report, which actions with their own URL also use as context."""
     number = voice.thread.number
     return Record(
         title=_("诉求 %(number)s") % {"number": number},

@@ -17,7 +17,7 @@ SATISFACTION_CHOICES = [(5, _("很满意")), (4, _("满意")), (3, _("一般")),
 
 
 class EvaluationForm(TokenForm):
-    """A speaker's evaluation (请您评一评): solved, heard, satisfaction, and an optional comment."""
+    """A resident's evaluation of a matter (请您评一评): solved, felt heard, satisfaction, optional comment."""
 
     solved = forms.ChoiceField(
         label=_("这件事解决了吗？"), choices=[("yes", _("解决了")), ("no", _("没有解决"))], widget=forms.RadioSelect

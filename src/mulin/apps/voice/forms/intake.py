@@ -110,7 +110,7 @@ class WordsForm(TokenForm):
 
 
 def build_words_form(label: str, readers: str = "") -> Callable[..., WordsForm]:
-    """Return a factory for `WordsForm` instances with this label and help text."""
+    """Return a factory for forms with one text box that has this label and help text."""
     return lambda *sent: WordsForm(*sent).set_text_label(label, readers)
 
 

@@ -46,7 +46,7 @@ def build_public_location_field() -> LocationField:
 
 
 class OpenMatterForm(TokenForm):
-    """The form in which a worker opens a matter from a voice."""
+    """The form in which a worker opens a case (matter) from a resident's report (voice)."""
 
     title = forms.CharField(
         label=_("标题（公开）"), max_length=60, help_text=_("一句话说清是什么事，不写名字、门牌和电话")

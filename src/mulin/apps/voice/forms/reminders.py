@@ -17,7 +17,7 @@ def _build_days_ahead_default(n: int) -> Callable[[], date]:
 
 
 class UrgeForm(TokenForm):
-    """A form for a reminder to a matter's holder, with the date by which it must respond."""
+    """A form for a reminder to a matter's responsible unit, with the date by which it must respond."""
 
     text = forms.CharField(label=_("催办内容（公开）"), max_length=300)
     due = DayField(

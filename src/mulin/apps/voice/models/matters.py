@@ -14,7 +14,7 @@ from mulin.core.i18n.language import format_short_date
 
 
 class Matter(models.Model):
-    """A case to be resolved, opened from one or more voices.
+    """A case to be resolved, opened from one or more residents' reports (voices).
 
     The fields below `where` are written only from the fold of its entries. `where` is public, as a worker
     confirmed it; `place` goes no deeper than the building, because it may come from a speaker's door.

@@ -44,7 +44,7 @@ class VoiceKind(models.TextChoices):
 
 
 class Voice(models.Model):
-    """One statement by one person or unit through one channel; it is never edited, only supplemented.
+    """A report by one person or unit through one channel; it is never edited, only supplemented.
 
     `place` decides who works on it: the speaker's door, or else the community. `address` is the speaker's
     address as text where it matches no known door. The problem's location is separate: `where` in the
@@ -58,7 +58,7 @@ class Voice(models.Model):
     """
 
     class State(models.TextChoices):
-        """The handling state of a voice; a nightly check confirms that these add up to all voices heard."""
+        """The handling state of a resident's report; a nightly check confirms that these add up to all received."""
 
         WAITING = "waiting", _("等社区处理")
         LINKED = "linked", _("已立事项")

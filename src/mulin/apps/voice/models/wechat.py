@@ -8,7 +8,7 @@ from mulin.apps.voice.models.voices import Voice
 
 
 class WeChatLink(models.Model):
-    """A WeChat user's access to one card or receipt; a new receipt no longer matches `slip_mac` and ends it."""
+    """A WeChat user's access to one card or receipt; issuing a new receipt ends the access to the old one."""
 
     sender_mac = models.CharField(max_length=64, db_index=True)
     card = models.OneToOneField("access.Card", on_delete=models.CASCADE, null=True, related_name="+")

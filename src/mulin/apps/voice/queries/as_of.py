@@ -46,12 +46,12 @@ def _select_first_payload_value(entries: QuerySet[Entry], name: str) -> Subquery
 
 
 def _match_changed_after_end(until: datetime) -> Q:
-    """Return the condition that a round had ended at a moment and its matter has changed since."""
+    """Return the condition that a handling round had ended by a given time and its matter has changed since."""
     return Q(ended_at__lt=until, matter__thread__changed_at__gte=until)
 
 
 def select_evaluation_count_at(until: datetime, column: str) -> Combinable:
-    """Return an expression for a round's `judged` or `pleased` at a past moment, without later evaluations."""
+    """Return an expression for a round's number of evaluations, or of satisfied ones, as of a past moment."""
     later = Evaluation.objects.filter(matter=OuterRef("matter"), round=OuterRef("number"), at__gte=until)
     later = later.filter(satisfied__gte=SATISFIED_THRESHOLD) if column == "pleased" else later
     count = Subquery(later.order_by().values("matter").annotate(n=Count("pk")).values("n"))
@@ -100,7 +100,7 @@ def select_voice_place_at(until: datetime) -> Combinable:
 
 
 def find_overdue_matters_at(until: datetime) -> OverdueByThread:
-    """Return the deadline and holder of each matter overdue at a moment, by thread, folded from its entries."""
+    """Return, by thread, the deadline and responsible unit of each matter overdue at a time, from its entries."""
     return find_overdue_matters_at_each([until])[0]
 
 
@@ -130,7 +130,7 @@ def _fold_overdue_matters(ends: Sequence[datetime]) -> dict[datetime, OverdueByT
 
 
 def restore_overdue_state(rows: Iterable[Matter], until: datetime) -> list[Matter]:
-    """Give overdue matters, in memory, the holder and deadline they had at a moment; longest overdue first."""
+    """Give overdue matters, in memory, their unit and deadline as of a past moment; longest overdue first."""
     since = find_overdue_matters_at(until)
     found = sorted(rows, key=lambda row: (since[row.thread_id][0], row.pk))
     moved = {since[row.thread_id][1] for row in found if since[row.thread_id][1] != str(row.holder.uuid)}

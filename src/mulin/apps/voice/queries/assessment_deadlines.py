@@ -24,21 +24,21 @@ KEPT_SAY_KIND = "voice.kept_say"
 
 @dataclass(frozen=True)
 class OwnDeadline:
-    """The end of one speaker's time to assess; until she is `told`, it is the latest that anybody has."""
+    """One resident's deadline for evaluating a matter; until they are notified, it is the latest possible one."""
 
     ends: datetime
     told: bool
 
 
 def is_window_over(matter: Matter, *, now: datetime) -> bool:
-    """Return whether a matter has closed, or is about to because its window has ended."""
+    """Return whether a matter has closed, or is about to because its evaluation period has ended."""
     if matter.phase in JUDGING:
         return matter.window_ends is not None and matter.window_ends <= now
     return matter.phase == Phase.CLOSED
 
 
 def map_own_deadlines(matter: Matter) -> dict[str, OwnDeadline]:
-    """Return the deadline for the matter's last report by voice number; one speaker's voices share it.
+    """Return each resident's deadline for evaluating the unit's latest result, keyed by their reports' numbers.
 
     She is told when a request to assess reaches her. Whoever declined in a follow-up call has only the window.
     """
@@ -66,7 +66,7 @@ def map_own_deadlines(matter: Matter) -> dict[str, OwnDeadline]:
 
 
 def find_kept_deadline(matter: Matter, voice: str, *, now: datetime) -> datetime | None:
-    """Return until when a speaker may still assess a matter whose window is over, or None if she may not."""
+    """Return until when a resident may still evaluate a matter after its evaluation period, or None."""
     too_old = matter.closed_at is not None and now - matter.closed_at > timedelta(days=UNTOLD_DAYS)
     if too_old or not is_window_over(matter, now=now):
         return None

@@ -21,7 +21,7 @@ SETTLED_SECONDS = 3600
 
 
 def get_cached_count(count: Callable[[], Sums], *asked: object, now: datetime) -> Sums:
-    """Return the result of `count`, cached for the current minute, register head and the repr of `asked`.
+    """Return the result of `count`, cached per minute, latest register entry and query parameters (`asked`).
 
     Only lateness changes without an entry, so a new entry shows at once and lateness within a minute.
     """

@@ -66,7 +66,7 @@ def match_call_list_voices(viewer: Viewer, *, now: datetime) -> Q:
 
 
 def find_recently_listed_voice(viewer: Viewer, number: str, *, now: datetime) -> Voice | None:
-    """Return a voice if a call list loaded earlier today may show it: its matter is, or was today, evaluated."""
+    """Return a report if today's call list may have shown it: its matter is, or was today, under evaluation."""
     judged = Q(links__matter__phase__in=[*JUDGING]) | Q(
         links__matter__evaluations__at__gte=start_of_day(to_local_date(now))
     )

@@ -17,7 +17,7 @@ from mulin.core.records.writing import load_thread_entries
 
 
 def map_voices_to_people(voices: Sequence[Voice]) -> dict[int, list[Person]]:
-    """Return each voice's possible speakers by voice key; an unlinked voice matches by name and phone number."""
+    """Return the possible authors of each report by its key; an unlinked report matches by name and phone."""
     signs = {
         one.pk: (build_name_key(one.speaker_name), extract_phone_digits(one.speaker_phone))
         for one in voices
@@ -40,7 +40,7 @@ def _has_conflict_of_interest(
 
 
 def is_speaker_in_responsible_unit(voice: Voice, matter: Matter, state: rules.MatterState | None = None) -> bool:
-    """Return whether a speaker works or recorded for a unit that holds, held or made a commitment on a matter."""
+    """Return whether a report's author works or recorded for a unit that has, had or committed on the matter."""
     groups = {str(voice.speaker_group.uuid)} if voice.speaker_group else set()
     return _has_conflict_of_interest(map_voices_to_people([voice])[voice.pk], groups, matter, state)
 

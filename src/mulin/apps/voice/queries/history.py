@@ -23,7 +23,7 @@ from mulin.core.workbench import TimelineItem
 
 
 class EntryWording(NamedTuple):
-    """An entry's title, icon and colour for staff; without a title or its values, the public sentence is used."""
+    """A register entry's title, icon and colour for staff; lacking title or values, the public text is used."""
 
     title: str | Promise = ""
     icon: str = "check"

@@ -96,7 +96,7 @@ def match_completed_between(first: date | None, last: date | None) -> Q:
 def count_matters_by_unit(
     rows: QuerySet[Matter], spans: list[tuple[date | None, date | None]]
 ) -> list[tuple[object, ...]]:
-    """Count matters by holder, most first: uuid, name, English name, then a count per range of opening dates."""
+    """Count matters by responsible unit, most first: uuid, name, English name, a count per opening-date range."""
     counts = {
         f"span_{n}": Count(
             "pk",

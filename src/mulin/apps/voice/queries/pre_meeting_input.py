@@ -14,7 +14,7 @@ from mulin.core.meetings.pre_meeting_input import ITEM, WORDS, PreMeetingInput
 
 
 def build_meeting_source_key(meeting: str, kind: str) -> str:
-    """Return the source key that marks a voice as submitted ahead of a meeting."""
+    """Return the key stored on a resident's report to show that it was submitted ahead of a given meeting."""
     return f"before:{meeting}:{kind}"
 
 

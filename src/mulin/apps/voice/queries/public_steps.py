@@ -69,7 +69,7 @@ def _build_evaluation_step(matter: Matter, phase: Phase) -> PublicStep:
 
 
 def build_public_steps(matter: Matter, lines: Sequence[HistoryLine] = ()) -> list[PublicStep]:
-    """Build a matter's four public progress steps; its history `lines` give the date when it was first heard."""
+    """Build a matter's four public progress steps; its history `lines` give the date it was first reported."""
     heard = next((line.heard_at for line in lines if line.heard_at), matter.opened_at)
     phase = Phase(matter.phase)
     return [

@@ -25,7 +25,7 @@ GROUPINGS = ("community", "unit", "category", "month")
 
 @dataclass(frozen=True)
 class RateScope:
-    """The scope of a rate: months, and optionally a place, unit, category and cut-off time."""
+    """The scope of the performance rates: months, and optionally a place, unit, category and cut-off time."""
 
     months: tuple[int, ...]
     place: str = ""
@@ -35,7 +35,7 @@ class RateScope:
 
 
 class RateSet(NamedTuple):
-    """The answered, solved and satisfied rates of the same rounds."""
+    """The answered, solved and satisfied rates, computed over the same handling rounds of matters."""
 
     answered: Rate
     solved: Rate
@@ -80,7 +80,7 @@ def _get_month_column(which: RateKind) -> str:
 
 
 def build_rate_conditions(which: RateKind, now: datetime, until: datetime | None = None) -> dict[str, Q]:
-    """Return a rate's conditions for all counted rounds, the good ones, the rest, and those without a response.
+    """Return a rate's query conditions for matter rounds: all counted, successful, the rest, and no response.
 
     With `until` they describe that past moment, and the rows must come from `_filter_rounds_in_scope`.
     """
@@ -106,7 +106,7 @@ def build_rate_conditions(which: RateKind, now: datetime, until: datetime | None
 
 
 def list_rounds_behind_rate(which: RateKind, part: str, narrow: RateScope, *, now: datetime) -> QuerySet[Round]:
-    """Return exactly the rounds counted in one part of a rate, latest first."""
+    """Return exactly the handling rounds of matters that one part of a rate counts, latest first."""
     found = _filter_rounds_in_scope(narrow, _get_month_column(which)).filter(
         build_rate_conditions(which, now, narrow.until)[part]
     )

@@ -29,17 +29,17 @@ TABLE, FALLBACK, MEETING = "table", "fallback", "meeting"
 
 
 def build_route_reason(*, place: str, category: str, unit: str, source: str) -> AssignmentReason:
-    """Build the assignment reason that a route names the unit; an empty category means all."""
+    """Build the reason for assigning a matter to the unit that a routing rule names; no category means all."""
     return {"by": TABLE, "place": place, "category": category, "unit": unit, "source": source}
 
 
 def build_fallback_reason(*, category: str, office: str) -> AssignmentReason:
-    """Build the assignment reason that no route applies, so the office takes the matter."""
+    """Build the reason for assigning a matter to the office because no routing rule applies."""
     return {"by": FALLBACK, "category": category, "office": office}
 
 
 def build_meeting_reason(number: str) -> AssignmentReason:
-    """Build the assignment reason that a meeting chose the unit."""
+    """Build the reason for assigning a matter to the unit that a meeting chose."""
     return {"by": MEETING, "number": number}
 
 
@@ -85,7 +85,7 @@ class RouteGap(NamedTuple):
 
 
 class CachedRoute(NamedTuple):
-    """A route as plain values."""
+    """A rule that routes matters to a unit, as plain values for the cache."""
 
     place_path: str
     place: str
@@ -96,7 +96,7 @@ class CachedRoute(NamedTuple):
 
 
 def list_routes_in_force(day: date) -> list[CachedRoute]:
-    """Return the routes in force on a day whose unit still takes matters; cached for a minute."""
+    """Return the routing rules in force on a day whose unit still takes matters; cached for a minute."""
     known: list[CachedRoute] | None = cache.get(f"{KEY}.{day}")
     if known is None:
         rows = Route.objects.filter(starts_on__lte=day).filter(Q(ends_on=None) | Q(ends_on__gte=day))
@@ -111,7 +111,7 @@ def list_routes_in_force(day: date) -> list[CachedRoute]:
 
 
 def invalidate_route_cache(day: date) -> None:
-    """Clear a day's cached routes once the transaction commits."""
+    """Clear a day's cached rules for routing matters to units once the transaction commits."""
     transaction.on_commit(lambda: shared_cache.drop_cached_value(f"{KEY}.{day}"))
 
 

@@ -92,7 +92,7 @@ def _is_register_continuation(memory: IndexSnapshot, seq: int) -> bool:
 
 
 def build_full_index(day: date) -> IndexSnapshot:
-    """Build the index of all open texts, which takes about a second for a few thousand."""
+    """Build the similarity index of all open matters and waiting reports; about a second for a few thousand."""
     memory = IndexSnapshot(day, *_read_register_position())
     for text in iter_open_texts(Q()):
         memory.add_text(*text)
@@ -113,7 +113,7 @@ class OpenTextIndex:
             self._memory = memory
 
     def find_similar(self, text: str, *, now: datetime, most: int, least: float) -> list[SimilarityHit]:
-        """Return the open texts most similar to a text; empty while the first index is still being built."""
+        """Return the open matters and reports most similar to a text; empty while the first index is being built."""
         with self._lock:
             self._catch_up_with_register(to_local_date(now))
             if self._memory is None:

@@ -60,7 +60,7 @@ def collapse_identical_voices(rows: QuerySet[Voice]) -> QuerySet[Voice]:
 
 
 def list_ticked_voices(viewer: Viewer, numbers: Sequence[str], *, heaps: bool) -> QuerySet[Voice]:
-    """Return waiting voices by number; `heaps` adds the identical ones that share their row in the list."""
+    """Return waiting reports by number; `heaps` adds those with identical text that share their list row."""
     rows = gate.filter_visible(list_unhandled_voices(viewer), viewer, "list").defer(None)
     named = Q(thread__number__in=numbers)
     if not heaps:
@@ -215,7 +215,7 @@ class SpeakerPage:
 
 @cache
 def _get_active_links_queryset() -> QuerySet[VoiceLink]:
-    """Return the base queryset of active links; `said` means the speaker has evaluated the current round."""
+    """Return the base queryset of active report-to-matter links, each with whether the author has evaluated."""
     rows = VoiceLink.objects.filter(undone_at=None).annotate(first=Coalesce("same_as", "voice"))
     related = (f"matter__{name}" for name in PAGE_RELATIONS)
     return annotate_register_head(
@@ -298,7 +298,7 @@ def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
 
 
 def _match_already_evaluated(matter: str, first: str) -> Exists:
-    """Return the condition that a speaker evaluated the current round, through `first` or another own voice."""
+    """Return the condition that a resident evaluated a matter's current round, through any of their reports."""
     given = Evaluation.objects.filter(matter=OuterRef(matter), round=OuterRef(f"{matter}__round"))
     links = VoiceLink.objects.filter(matter=OuterRef("matter"), voice=OuterRef("voice"))
     return Exists(given.filter(Q(voice=OuterRef(first)) | Exists(links.filter(same_as=OuterRef(OuterRef(first))))))

@@ -117,7 +117,7 @@ def apply_extension_refused(state: MatterState, entry: EntryData) -> MatterState
 
 
 def apply_commitment_missed(state: MatterState, entry: EntryData) -> MatterState:
-    """Make the earliest open commitment the deadline, even where the latest one had been."""
+    """Make a matter's earliest open commitment its deadline, even if the latest commitment was so before."""
     require(state.phase is Phase.PROMISED, _("还没有承诺，没有日子可改。"))
     return replace(state, due=_compute_commitment_deadline(state, entry))
 
@@ -140,7 +140,7 @@ def apply_commitment_delivered(state: MatterState, entry: EntryData) -> MatterSt
 
 
 def apply_commitment_released(state: MatterState, entry: EntryData) -> MatterState:
-    """Drop a commitment whose resolution was revoked; if no other is open, the holder must answer again."""
+    """Drop the commitment of a revoked resolution; with no other open, the responsible unit must answer again."""
     require(state.phase is Phase.PROMISED, _("这项承诺已经办结，或者没有这项承诺。"))
     released = _get_open_commitment(state, entry)
     others = tuple(promise for promise in state.promises if promise is not released)

@@ -91,7 +91,7 @@ def compute_resumed_deadline(
 
 
 def shift_deadline_to_new_start(end: datetime, *, was: datetime, now: datetime) -> datetime:
-    """Shift a deadline to another start; `was` and `now` are the class's deadlines from the old and new start.
+    """Shift a deadline to another start time; `was` and `now` are the standard deadlines from each start.
 
     Time added by pauses is kept: whole days for a deadline in days, the exact time for one in hours.
     """

@@ -19,7 +19,7 @@ HANDOVER_PHASES = frozenset({Phase.ACCEPTED, Phase.PLANNED})
 def track_undoable_acceptance(
     before: MatterState | None, after: MatterState, entry: EntryData
 ) -> UndoableAcceptance | None:
-    """Return the acceptance that can still be undone after one more entry, or None."""
+    """Return a unit's acceptance of a matter if it can still be undone after one more register entry, or None."""
     if before is not None and entry.verb in ACCEPTANCE_EVENT_TYPES:
         relayed = entry.on_behalf_of.startswith("unit:")
         return UndoableAcceptance(
@@ -40,7 +40,7 @@ def apply_acceptance_undone(state: MatterState, _entry: EntryData) -> MatterStat
 
 
 def apply_handover_proposed(state: MatterState, entry: EntryData) -> MatterState:
-    """Record that another unit is asked to take a matter over; the holder is unchanged."""
+    """Record that another unit is asked to take a matter over; the responsible unit is unchanged."""
     require(state.phase in HANDOVER_PHASES, _("已签收、还没有承诺的事项才能转派；没有签收的，请退单。"))
     require(not state.handover, _("已经在等另一家单位签收了。"))
     require(entry.payload["to"] != state.holder, _("这件事本来就在他们手上。"))
@@ -48,7 +48,7 @@ def apply_handover_proposed(state: MatterState, entry: EntryData) -> MatterState
 
 
 def apply_handover_accepted(state: MatterState, entry: EntryData) -> MatterState:
-    """Make the other unit the matter's holder; the clock runs on."""
+    """Make the unit that accepted a handover responsible for the matter; the deadline is unchanged."""
     payload = entry.payload
     require(state.handover and payload["to"] == state.handover, _("没有人申请转派这个事项。"))
     level, owners = max(state.level, payload["level"]), state.owners | {state.holder, payload["to"]}
@@ -56,6 +56,6 @@ def apply_handover_accepted(state: MatterState, entry: EntryData) -> MatterState
 
 
 def apply_handover_refused(state: MatterState, entry: EntryData) -> MatterState:  # noqa: ARG001
-    """Clear a proposed handover; the matter stays with its holder."""
+    """Clear a proposed handover; the matter stays with its responsible unit."""
     require(state.handover, _("没有人申请转派这个事项。"))
     return replace(state, handover="")

@@ -333,7 +333,7 @@ _TRANSITIONS: dict[str, Callable[[Any, EntryData], MatterState]] = {
 
 
 def _apply_within_hotline_limit(state: MatterState | None, entry: EntryData) -> MatterState:
-    """Apply an entry to the matter's own clock, then cap the deadline at the hotline's again."""
+    """Apply a register entry using the matter's own deadline, then cap that deadline at the hotline's again."""
     uncapped = tickets.restore_own_deadline(state)
     after = _TRANSITIONS[entry.verb](uncapped, entry)
     if uncapped is not None and after.due != uncapped.due and entry.verb not in {"paused", "resumed"}:

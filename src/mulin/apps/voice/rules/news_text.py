@@ -55,7 +55,7 @@ def compute_commitment_status(due: date, done: date | None, today: date) -> Comm
 
 
 def describe_commitment_status(promise: CommitmentStatus, state: str) -> str:
-    """Return a commitment's status text; a failed one includes its matter's present state, if the issue has it.
+    """Return a commitment's status text; a failed one adds its matter's state, if the newspaper issue has it.
 
     >>> describe_commitment_status(UNSOLVED, "解决了")
     '返过工，现在：解决了'

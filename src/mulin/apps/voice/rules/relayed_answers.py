@@ -21,7 +21,7 @@ CLOCK_SKEW = timedelta(minutes=5)  # clocks differ
 
 @dataclass(frozen=True)
 class RelayedAnswer:
-    """The source of a relayed answer, a unit's account (`login:…`) or a role in it, and the time it was given."""
+    """Who in a unit gave an answer that a worker recorded for it, an account (`login:…`) or a role, and when."""
 
     by: str
     at: datetime

@@ -46,7 +46,7 @@ def _end_round_on_reopening(last: RoundState, before: MatterState, entry: EntryD
 
 
 def track_matter_rounds(before: MatterState | None, after: MatterState, entry: EntryData) -> tuple[RoundState, ...]:
-    """Return a matter's rounds after one more entry."""
+    """Return a matter's handling rounds (answer, then evaluation) after one more register entry."""
     if before is None:
         return (_start_round(after),)
     *earlier, last = before.rounds
@@ -70,7 +70,7 @@ def track_matter_rounds(before: MatterState | None, after: MatterState, entry: E
 
 
 class Verdict(StrEnum):
-    """The speakers' joint verdict on a round."""
+    """The reporting residents' joint verdict on one round of handling a matter."""
 
     SOLVED = "solved"
     NOT_SOLVED = "not_solved"
@@ -78,7 +78,7 @@ class Verdict(StrEnum):
 
 
 def compute_verdict(speakers: Collection[str], judged: Mapping[str, bool], *, window_over: bool) -> Verdict | None:
-    """Return the speakers' joint verdict on a round, or None while it is undecided.
+    """Return the reporting residents' joint verdict on a round of handling a matter, or None while undecided.
 
     `judged` maps each speaker who has evaluated to whether it is solved; several voices of one speaker count once
     (`rules/speakers.py`). The round is decided when all have evaluated or the window ends. It is solved if more than

@@ -7,16 +7,16 @@ from typing import Protocol, TypeVar
 
 
 class RouteLike(Protocol):
-    """The attributes of a route that choosing between routes needs."""
+    """The attributes needed to choose between rules that route matters to units."""
 
     @property
     def place_path(self) -> str:
-        """Return the path of the place at and below which the route applies."""
+        """Return the path of the place at and below which the rule for routing matters applies."""
         ...
 
     @property
     def category(self) -> str:
-        """Return the route's category; empty means all categories."""
+        """Return the category of matters that the routing rule covers; empty means all categories."""
         ...
 
 
@@ -24,6 +24,6 @@ AnyRoute = TypeVar("AnyRoute", bound=RouteLike)
 
 
 def choose_route(ways: Iterable[AnyRoute], path: str, category: str) -> AnyRoute | None:
-    """Return the most specific route for a category at a place, or None, in which case the office is responsible."""
+    """Return the most specific routing rule for a category at a place, or None if the office is responsible."""
     fitting = [way for way in ways if path.startswith(way.place_path) and way.category in {"", category}]
     return max(fitting, key=lambda way: (len(way.place_path), way.category != ""), default=None)

@@ -37,7 +37,7 @@ class SpeakerIdentity:
 
 
 def map_repeats_to_first_voice(known: Iterable[SpeakerIdentity]) -> dict[str, str]:
-    """Map each later voice of a speaker to that speaker's first voice.
+    """Map each later report (voice) by one person to that person's first report.
 
     >>> speakers = [SpeakerIdentity("1", "wang"), SpeakerIdentity("2", "li"), SpeakerIdentity("3", "wang")]
     >>> map_repeats_to_first_voice(speakers)
@@ -73,14 +73,14 @@ def group_voices_by_speaker(voices: Iterable[str], same: Mapping[str, str]) -> I
 
 
 class SpeakerMark(NamedTuple):
-    """A voice's role in a matter: whether it evaluates, and the speaker's `first` voice if that is another."""
+    """A report's evaluator flags: whether its author may evaluate, and their `first` report if that is another."""
 
     first: str = ""
     judges: bool = True
 
 
 def compute_speaker_marks(state: MatterState) -> dict[str, SpeakerMark]:
-    """Return the marks of the voices that only follow a matter or repeat another voice's speaker."""
+    """Return the evaluator flags of the reports that only follow a matter or share another report's author."""
     found = {voice: SpeakerMark(judges=False) for voice in state.voices if voice in state.following}
     for group in group_voices_by_speaker(state.heard, state.same):
         first = next((voice for voice in group if voice in state.voices and voice not in state.gone), group[0])
@@ -89,7 +89,7 @@ def compute_speaker_marks(state: MatterState) -> dict[str, SpeakerMark]:
 
 
 def mark_joined_voice(state: MatterState, voice: str, payload: Mapping[str, Any]) -> MatterState:
-    """Update the speaker marks for a newly linked voice, which may be a repeat, a follower or withdrawn."""
+    """Record in a matter's state whether a newly linked report is a repeat, only follows it, or is withdrawn."""
     marked_before = state.same or voice in state.gone or voice in state.following
     if not (marked_before or payload.keys() & {"same_as", "follows", "gone"}):
         return state
@@ -105,14 +105,14 @@ def mark_joined_voice(state: MatterState, voice: str, payload: Mapping[str, Any]
 
 
 def _detach_from_speaker_group(same: Mapping[str, str], voice: str) -> dict[str, str]:
-    """Return the repeat map with one voice as its own speaker; the voices that pointed to it stay one speaker."""
+    """Return the same-author map with one report split off; the reports that pointed to it stay one author's."""
     left = [other for other, first in same.items() if first == voice]
     rest = {other: first for other, first in same.items() if voice not in {other, first}}
     return rest | dict.fromkeys(left[1:], left[0] if left else "")
 
 
 def apply_speaker_marks(state: MatterState, payload: Mapping[str, Any]) -> MatterState:
-    """Apply a payload that updates shared speakers, withdrawn voices, promoted followers and void evaluations."""
+    """Update a matter's state with reports' shared authors, withdrawals, new evaluators and void evaluations."""
     undone = payload.get("unjudged", ())
     return replace(
         state,
@@ -128,7 +128,7 @@ def apply_speaker_marks(state: MatterState, payload: Mapping[str, Any]) -> Matte
 def build_speaker_marks_payload(
     state: MatterState, known: Iterable[SpeakerIdentity], gone: Collection[str], judge: Collection[str] = ()
 ) -> dict[str, Any]:
-    """Return the payload that brings a matter's speaker marks up to date; empty if they already are."""
+    """Return the entry payload that updates which of a matter's reports may evaluate; empty if nothing changed."""
     following = state.following - {*judge}
     same = map_repeats_to_first_voice(one for one in known if one.voice not in following)
     heard = [voice for voice in state.heard if voice not in following]

@@ -14,7 +14,7 @@ MEETING_LEVEL = 3
 
 
 class RoundResult(StrEnum):
-    """The result with which a round ended."""
+    """The result with which one round of handling and evaluating a matter ended."""
 
     RUNNING = ""
     SOLVED = "solved"
@@ -27,7 +27,7 @@ class RoundResult(StrEnum):
 
 @dataclass(frozen=True)
 class RoundState:
-    """The state of one round; `unit` is its last holder's uuid, `yes` and `pleased` count evaluations."""
+    """The state of one round of handling a matter: its last unit's uuid and its counts of evaluations."""
 
     number: int
     unit: str
@@ -100,7 +100,7 @@ class CommitmentState:
 
 @dataclass(frozen=True)
 class EvaluationAnswers:
-    """One speaker's answers about a result: heard, solved and satisfaction."""
+    """One resident's answers about a matter's result: felt heard, solved, and satisfaction."""
 
     heard: bool
     solved: bool
@@ -122,7 +122,7 @@ class UndoableAcceptance:
 
 @dataclass(frozen=True)
 class MatterState:
-    """The state of a matter, folded from all its entries."""
+    """The state of a matter, computed by replaying all its register entries."""
 
     phase: Phase
     title: str
@@ -177,12 +177,12 @@ class MatterState:
         return self.unlimited or self.due
 
     def get_speaker_key(self, voice: str) -> str:
-        """Return the number of the one voice that represents this voice's speaker."""
+        """Return the number of the one report that stands for all reports by this report's author."""
         return self.same.get(voice, voice)
 
     @property
     def speakers(self) -> tuple[str, ...]:
-        """Return each speaker with a say once, leaving out withdrawn voices and followers."""
+        """Return each resident entitled to evaluate the matter once, leaving out withdrawn reports and followers."""
         if not (self.same or self.gone or self.following):
             return self.voices
         excluded = self.gone | self.following

@@ -155,7 +155,7 @@ def show_public_rates(request: Request) -> HttpResponse:
 
 @declare_page_access(everybody=True)
 def show_rate_rounds(request: Request) -> HttpResponse:
-    """List the rounds counted in one figure of the rates page."""
+    """List the handling rounds of matters that are counted in one figure of the performance rates page."""
     now = timezone.now()
     narrow, chosen = parse_rate_scope(request, now)
     which = RateKind(request.GET["rate"]) if request.GET.get("rate") in {*RateKind} else RateKind.ANSWERED

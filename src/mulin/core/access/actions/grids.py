@@ -70,7 +70,7 @@ def create_grid(
     phone: str = "",
     key: str = "",
 ) -> Grid:
-    """Create a grid; a place that belonged to another grid moves to the new one."""
+    """Create a grid (one worker's service area); a place that belonged to another grid moves to the new one."""
     require_permission_at(by, MANAGE, community.path)
     require(community.kind in COMMUNITIES, _("请至少选到社区或村。"))
     with transaction.atomic():
@@ -96,7 +96,7 @@ def update_grid(
     phone: str = "",
     based_on: str = "",
 ) -> Grid:
-    """Set a grid's name, worker, telephone and places."""
+    """Set the name, worker, telephone and places of a grid (one worker's service area)."""
     require_permission_at(by, MANAGE, grid.place_path)
     with transaction.atomic():
         _lock_community(grid.community)
@@ -108,6 +108,6 @@ def update_grid(
 
 
 def delete_grid(*, grid: Grid, by: Viewer) -> None:
-    """Delete a grid; its places then belong to the grid of an enclosing place, or to none."""
+    """Delete a grid (a worker's service area); its places fall to the grid of an enclosing place, or to none."""
     require_permission_at(by, MANAGE, grid.place_path)
     Grid.objects.filter(pk=grid.pk).delete()

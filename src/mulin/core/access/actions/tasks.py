@@ -47,7 +47,7 @@ def claim_or_release_tasks(*, tokens: Collection[str], taking: bool, by: Viewer,
 
 
 def release_tasks_of_barred_staff(*, keys: Sequence[str], barred: Callable[[Viewer], bool], now: datetime) -> None:
-    """Release the tasks with these keys whose claimant is now `barred`, so that no colleague waits for them."""
+    """Release those of these tasks whose claimant may no longer do them, so that no colleague waits for them."""
     today = to_local_date(now)
     marks = [compute_task_hash(tasks.Task(kind, "", key, today)) for kind in tasks.list_task_types() for key in keys]
     for taken in TakenTask.objects.filter(mark__in=marks).select_related("login"):

@@ -59,7 +59,7 @@ def issue_and_print_card(request: Request, person: UUID) -> HttpResponse:
 @declare_page_access(verb="card.issue", get=False, post=True)
 @sensitive_post_parameters("pin", "token")
 def download_card_pdf(request: Request, card: UUID, what: str) -> HttpResponse:
-    """Download a new card or its PIN letter as PDF; only the page that issued it can post the secrets."""
+    """Download a new sign-in card or its PIN letter as PDF, from the secrets that the issuing page posts."""
     viewer = request.viewer
     row = gate.get_visible_or_404(Card.objects.select_related("person__place"), viewer, "print", uuid=card)
     token, pin = request.POST.get("token", ""), tokens.normalize_pin(request.POST.get("pin", ""))

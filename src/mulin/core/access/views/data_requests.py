@@ -308,7 +308,7 @@ def serve_data_request_action(request: Request, uuid: UUID, what: str) -> HttpRe
 @declare_page_access(verb="people.edit")
 @never_cache
 def download_data_copy(request: Request, uuid: UUID, form: str = "html") -> HttpResponse:
-    """Give the worker who granted a copy the resident's data, for two hours, and log the access."""
+    """Let the worker who granted a copy request download the resident's data for two hours; log the access."""
     row, viewer, now = _get_data_request_or_404(request, uuid), request.viewer, timezone.now()
     if row.person is None or not _may_print_data_copy(row, viewer, now):
         raise Http404
@@ -326,7 +326,7 @@ def download_data_copy(request: Request, uuid: UUID, form: str = "html") -> Http
 @declare_page_access(verb="people.edit")
 @never_cache
 def download_answer_letter(request: Request, uuid: UUID) -> HttpResponse:
-    """Download the letter that answers a data request; a granted copy has none."""
+    """Download the letter that answers a data subject request; a granted request for a copy has no letter."""
     row = _get_data_request_or_404(request, uuid)
     if not _has_answer_letter(row):
         raise Http404

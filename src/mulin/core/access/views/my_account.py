@@ -131,7 +131,7 @@ def _build_end_stand_in_button(row: RoleGrant, me: str) -> Cell:
 
 @declare_page_access(signed_in=True, get=False, post=True)
 def end_stand_in_early(request: Request, grant: UUID) -> HttpResponse:
-    """End a stand-in before the last day; the action checks the permission."""
+    """End a colleague's stand-in period before its last day; the called action checks the permission."""
     rows = RoleGrant.objects.select_related("place", "login", "stands_for__login", "stands_for__place")
     actions.end_stand_in(grant=get_object_or_404(rows, uuid=grant), by=request.viewer, now=timezone.now())
     messages.success(request, _("代岗已结束。"))

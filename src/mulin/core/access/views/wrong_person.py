@@ -45,7 +45,7 @@ def serve_wrong_person_page(
     form: type[CorrectPersonForm] = CorrectPersonForm,
     instead: Link | None = None,
 ) -> HttpResponse:
-    """Ask for the right person, list the effects, and call `move`; `instead` is the link if it was nobody."""
+    """Serve the form that moves a record filed under the wrong person; `instead` links elsewhere if nobody's."""
 
     def reassign_to_chosen_person(sent: forms.Form) -> None:
         person = resolve_person_field(sent, "who", request.viewer)

@@ -76,7 +76,7 @@ def sign_in_attendee(
 def record_sign_in_sheet(
     *, number: str, lines: Sequence[SignInLine], by: Viewer, now: datetime
 ) -> list[Attendance | Refusal]:
-    """Sign in everybody on a sheet, and out again where noted; return each line's seat or refusal.
+    """Record a meeting's attendance sheet, with noted departures; return each line's attendance or refusal.
 
     A refused line does not hold up the others. A line whose `act` was done before changes nothing.
     """

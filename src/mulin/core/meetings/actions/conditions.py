@@ -24,7 +24,7 @@ def classify_agenda_item(
     mandate_until: date | None = None,
     key: str = "",
 ) -> None:
-    """Record an agenda item's subject, the party organisation's prior discussion and the mandate covering it."""
+    """Record an agenda item's topic category, its prior discussion by the Party body, and any mandate for it."""
     with meeting_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
             fact = {

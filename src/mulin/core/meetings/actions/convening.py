@@ -22,7 +22,7 @@ from mulin.core.refusals import Refusal, require
 
 @dataclass(frozen=True)
 class CallDetails:
-    """Details of a meeting's call that only some procedures need; `MeetingState` explains each."""
+    """The details of a meeting's announcement that only some procedures need; `MeetingState` explains each."""
 
     urgent: str = ""
     part: Place | None = None
@@ -31,7 +31,7 @@ class CallDetails:
 
 
 def build_call_details_payload(given: CallDetails | None, state: MeetingState) -> dict[str, Any]:
-    """Return a call's details as an entry payload; if none are given, keep those of the last call."""
+    """Return a meeting announcement's details as an entry payload; if none are given, keep the last ones."""
     facts = {name: getattr(state, name) for name in ("urgent", "part", "part_name", "women", "area")}
     if given is not None:
         facts = {"urgent": collapse_whitespace(given.urgent), "women": given.women, "area": given.area}

@@ -45,7 +45,7 @@ from mulin.core.refusals import Refusal
 
 
 def _clean_rule_source(source: str, starts_on: date, now: datetime) -> str:
-    """Return the cleaned source of a rule change; refuse an unusable source or a start date in the past.
+    """Return the cleaned authority cited for a rule change; refuse an unusable one or a past start date.
 
     A source that looks like a stored citation is refused: its figure would be shown as the law's own.
     """
@@ -68,7 +68,7 @@ def _require_no_laxer_figures(above: Any, changed: Mapping[str, Any]) -> None:
 def create_procedure_version(
     *, code: str, figures: Mapping[str, Any], starts_on: date, source: str, by: Viewer, now: datetime
 ) -> Any:
-    """Change the figures of a procedure, or of an app's rules, from a given day on.
+    """Change the numeric rules (quorum, periods) of a meeting procedure or of an app, from a given day on.
 
     Each changed figure gets the new source. The version builds on the newest one, and replaces those
     starting on or after that day as long as no meeting follows them.
@@ -109,7 +109,7 @@ def _require_valid_local_override(street: Procedure, place: Place, figures: Mapp
 def override_procedure_locally(
     *, code: str, place: Place, figures: Mapping[str, Any], starts_on: date, source: str, by: Viewer, now: datetime
 ) -> Any:
-    """Give one community its own procedure figures from a given day on.
+    """Give one community its own values for a meeting procedure's rules, from a given day on.
 
     A figure set back to the sub-district's value follows the sub-district again. `figures` are compared with
     `get_latest_local_rules`. The community's rows from that day on are replaced; meetings keep their stored rules.

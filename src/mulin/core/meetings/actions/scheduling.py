@@ -104,7 +104,7 @@ def create_meeting_with_thread(
 
 
 def infer_item_subject(title: str, about: str, kind: str) -> str:
-    """Return an agenda item's subject: that of the draft it is about, else the one its title names."""
+    """Return an agenda item's topic category: that of the draft it is about, else the one its title names."""
     draft = drafts.find_undecided_draft(kind, about)
     return draft.subject if draft else detect_subject_in_title(title, kind)
 
@@ -190,7 +190,7 @@ def create_meeting(
     convenor: Group | None = None,
     key: str = "",
 ) -> Meeting:
-    """Create a meeting that no matter requested; `call_meeting` then sets its time and room.
+    """Create a meeting directly, not for an escalated matter; `call_meeting` then sets its time and room.
 
     `procedure` is the code of the meeting's rules of procedure, which also set its kind; empty means none.
     """

@@ -60,7 +60,7 @@ def require_attendance_row(row: Attendance | None) -> Attendance:
 
 
 class SignInBatch:
-    """A batch of sign-ins, with the roll lines and seats that could match them; `save` stores new seats."""
+    """A batch of meeting sign-ins, with the voter roll lines and attendance rows that could match them."""
 
     def __init__(self, held: MeetingTransaction, comers: Sequence[SignInLine]) -> None:
         self.held = held
@@ -95,7 +95,7 @@ class SignInBatch:
         Attendance.objects.bulk_create([row for row in self.seats if row.pk is None])
 
     def assign_seat(self, one: SignInLine, *, again: bool, proxy: uuid.UUID | None = None) -> Attendance:
-        """Return an arriving person's seat: a new one, one left earlier, or on a replay the one already given."""
+        """Return an arriving person's attendance row: a new one, one they left, or on a replay the same as before."""
         held, office, unit, came_at = self.held, one.office, one.unit, one.at or self.held.writer.now
         line = self._find_roll_line(one)
         who = one.person or (office.person if office else None) or (line.person if line else None)
@@ -145,7 +145,7 @@ class SignInBatch:
         return row
 
     def apply_seat_event(self, row: Attendance, verb: str, **fact: str) -> None:
-        """Apply one attendance event to a seat whose row may not be stored yet."""
+        """Apply one attendance event to an attendee whose attendance row may not be stored yet."""
         row.left_at = self.held.apply_entry(verb, {"seat": str(row.uuid), **fact}).seats[str(row.uuid)].left_at
 
     def _find_roll_line(self, one: SignInLine) -> Listed | None:
@@ -184,7 +184,7 @@ class SignInBatch:
     def _find_earlier_seat(
         self, one: SignInLine, who: Person | None, line: Listed | None, name: str
     ) -> Attendance | None:
-        """Find an arrival's earlier seat in this sitting; a person known only by name is matched by name."""
+        """Find an attendee's earlier sign-in at this sitting; a person known only by name is matched by name."""
         state = self.held.state
 
         def is_same_attendee(row: Attendance) -> bool:

@@ -71,7 +71,7 @@ class _MeetingBatch:
     last: MeetingTransaction | None = None
 
     def reuse_last_transaction(self, writer: RegisterWriter) -> MeetingTransaction | None:
-        """Return the last action's state, or None if that action is still running or the entries have changed."""
+        """Return the meeting state the previous action left; None if it still runs or the entries have changed."""
         last, self.last = self.last, None
         if last is None or last.lines[self.stored :] != _list_pending_entries(writer, last.meeting):
             return None

@@ -48,7 +48,7 @@ class _CountField(WholeNumberField):
 
 
 class ProcedureForm(forms.Form):
-    """Form for a procedure's figures from a given day on.
+    """Form for a meeting procedure's numeric rules (quorum, periods) from a given day on.
 
     Choices that the procedure lacks are omitted. An app's rules supply their own fields.
     """
@@ -88,5 +88,5 @@ class ProcedureForm(forms.Form):
                 del self.fields[name]
 
     def figures(self) -> dict[str, Any]:
-        """Return the cleaned figures, without the start date and the source."""
+        """Return the cleaned values of the procedure's rules, without the start date and the cited authority."""
         return {name: value for name, value in self.cleaned_data.items() if name not in {"starts_on", "source"}}

@@ -71,7 +71,7 @@ class ProcedureChoiceForm(TokenForm):
 
 
 class NewMeetingForm(PlaceChoicesMixin, ProcedureChoiceForm):
-    """Form for creating a meeting that no matter requested."""
+    """Form for creating a meeting directly, rather than for an escalated matter."""
 
     way = ProcedureChoiceField()
     title = forms.CharField(label=_("会议名称"), max_length=120)

@@ -35,7 +35,7 @@ def compute_meeting_headcount(
 def list_procedure_violations(
     meeting: Meeting | rules.MeetingState, act: str, at: datetime, item: int | None = None
 ) -> list[ProcedureViolation]:
-    """List the reasons against an action in a meeting at a moment; without a procedure, only the basic ones."""
+    """List the rules that an action in a meeting would break at a moment; without a procedure, only basic ones."""
     held = load_meeting_state(meeting) if isinstance(meeting, Meeting) else meeting
     return rules.list_action_violations(held.procedure or rules.NO_PROCEDURE, held, act, at, item)
 

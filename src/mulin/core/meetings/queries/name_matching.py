@@ -25,7 +25,7 @@ _WORD = re.compile(r"[^\s,，、;；()（）]+")
 
 
 def _strip_remarks_from_name(line: str, viewer: Viewer) -> str:
-    """Reduce a line with extra words to name and flat, if exactly one of its words is a known name."""
+    """Reduce a pasted line with extra words to name and flat, if exactly one of its words is a known name."""
     words = _WORD.findall(line)
     door = [word for word in words if any(map(str.isdigit, word))]
     others = [word for word in words if word not in door]
@@ -88,7 +88,7 @@ def match_pasted_names(text: str, meeting: Meeting, viewer: Viewer) -> list[tupl
 
 
 def list_seats_of_logins(meeting: Meeting, refs: Collection[str]) -> set[str]:
-    """Return the meeting seats of the people behind the given logins, matched as residents or else by name."""
+    """Return the meeting sign-ins of the people behind the given logins, matched as residents or else by name."""
     hers = Q(pk__in=[])
     for login in Login.objects.filter(uuid__in=parse_ref_uuids(refs, "login:")).select_related("person", "resident"):
         hers |= Q(name=login.display_name) & (Q(person=None) | Q(office__isnull=False))
@@ -98,7 +98,7 @@ def list_seats_of_logins(meeting: Meeting, refs: Collection[str]) -> set[str]:
 
 
 def list_logins_matching_seat(seat: Attendance) -> set[str]:
-    """Return the logins with the same name as a seat that has no resident or was taken by office."""
+    """Return the logins named like an attendee who has no resident record or signed in as an office holder."""
     if seat.person_id and not seat.office_id:
         return set()
     return {f"login:{uuid}" for uuid in Login.objects.filter(display_name=seat.name).values_list("uuid", flat=True)}

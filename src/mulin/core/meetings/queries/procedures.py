@@ -46,7 +46,7 @@ def apply_local_figures(street: Any, row: LocalFigures | None) -> Any:
 
 
 def list_started_local_overrides(day: date) -> QuerySet[LocalFigures]:
-    """List the local overrides begun by a day, oldest first: the last per place and code is in force."""
+    """List communities' rule overrides begun by a day, oldest first; the last per place and code is in force."""
     return LocalFigures.objects.filter(starts_on__lte=day).order_by("starts_on")
 
 
@@ -90,7 +90,7 @@ def list_procedures_in_force(day: date, path: str = "") -> list[Procedure]:
 
 
 def list_app_rules_in_force(kind: rule_kinds.RuleKind, day: date, path: str = "") -> list[Any]:
-    """List an app's rules in force on a day; with a community's path, with its own figures."""
+    """List an app's dated rules in force on a day; given a community's path, with that community's overrides."""
     holding = {
         **kind.shipped,
         **{row.code: parse_procedure_row(row) for row in _list_versions_in_force(day).filter(code__in=kind.shipped)},
@@ -112,7 +112,7 @@ def group_procedures_by_sequence(found: list[Procedure]) -> list[tuple[Procedure
 
 
 def get_procedure_in_force(code: str, day: date, path: str = "") -> Procedure:
-    """Return the procedure with a code as in force on a day; with a community's path, with its own figures.
+    """Return a meeting procedure, by code, as in force on a day; given a community, with its overrides.
 
     A procedure of several meetings is refused: one of its steps has to be chosen.
     """

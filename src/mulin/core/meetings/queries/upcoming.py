@@ -20,12 +20,12 @@ _postings: Registry[str, PostingSubquery] = Registry()
 
 
 def register(name: str, posting: PostingSubquery) -> None:
-    """Register an app's subquery for the last day on which a meeting has something posted about given numbers."""
+    """Register an app's subquery for the last day of a meeting's public posting about given register numbers."""
     _postings.add(name, posting)
 
 
 def list_announced_meetings(numbers: Collection[str], *, today: date) -> list[Meeting]:
-    """List, in one query, the called meetings and those with a posted resolution about register numbers.
+    """List the scheduled meetings, and those with a posted resolution, about the given threads, in one query.
 
     `posted_until` is None on meetings that are still to be held.
     """

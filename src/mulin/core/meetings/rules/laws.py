@@ -43,6 +43,6 @@ def format_citation(law: str, *articles: int, binds: bool = True) -> str:
 
 
 def parse_citation(source: str) -> Citation | None:
-    """Parse a stored legal source; return None for a custom or a source typed as free text."""
+    """Parse a stored reference to articles of a law; None if the basis is a local custom or free text."""
     found = _CITED.fullmatch(source)
     return Citation(LAWS[found[2]], tuple(map(int, found[3].split(","))), found[1] == "law") if found else None

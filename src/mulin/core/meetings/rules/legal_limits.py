@@ -18,7 +18,7 @@ def _to_comparable_figure(value: int | Share) -> tuple[Fraction, bool]:
 
 
 def is_laxer_than_law(shipped: Procedure, name: str, value: object) -> bool:
-    """Return whether a local figure is laxer than the legally binding figure of the shipped procedure."""
+    """Return whether a local rule's value is laxer than the legally binding one in the built-in procedure."""
     cited, lawful = parse_citation(shipped.source(name)), getattr(shipped, name)
     if cited is None or not cited.binds or not lawful or value == lawful:
         return False
@@ -32,7 +32,7 @@ def is_laxer_than_law(shipped: Procedure, name: str, value: object) -> bool:
 
 
 def is_laxer_than_subdistrict(street: Procedure, name: str, value: object) -> bool:
-    """Return whether a community's figure is laxer than the sub-district's, where a law binds that figure."""
+    """Return whether a community's value for a legally bound meeting rule is laxer than the sub-district's."""
     # Use the shipped sources: a figure that the sub-district changed no longer cites the law that binds it.
     return is_laxer_than_law(replace(street, sources=SHIPPED.get(street.code, street).sources), name, value)
 

@@ -57,7 +57,7 @@ _WRONG_MEETING_MESSAGES = {
 
 
 def detect_subject_in_title(title: str, kind: str = "") -> str:
-    """Return the subject that an item's title names; it is stored, so new patterns change no old item.
+    """Return the topic category an agenda item's title names; it is stored, so new patterns spare old items.
 
     >>> detect_subject_in_title("修改居民公约"), detect_subject_in_title("北门装灯")
     ('charter', '')
@@ -69,12 +69,12 @@ def detect_subject_in_title(title: str, kind: str = "") -> str:
 
 
 def get_item_subject(procedure: Procedure, item: AgendaItemState) -> str:
-    """Return an agenda item's chosen subject, or else the default subject of the procedure."""
+    """Return an agenda item's chosen topic category, or else the default one of the meeting's procedure."""
     return item.subject or _DEFAULT_SUBJECTS.get(procedure.powers, "everyday")
 
 
 def list_delegable_subjects(held_in: str) -> tuple[str, ...]:
-    """List the subjects an assembly may delegate; village law omits the charter (articles 27, 28, 31)."""
+    """List the topics an assembly may delegate; village law omits the charter (articles 27, 28, 31)."""
     return tuple(one for one in RESERVED if (held_in, one) != ("village", "charter"))
 
 

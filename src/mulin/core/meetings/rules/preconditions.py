@@ -33,7 +33,7 @@ def get_agenda_item(state: MeetingState, order: int) -> AgendaItemState:
 
 
 def get_signed_in_seat(state: MeetingState, name: str) -> Seat:
-    """Return the seat signed in under a uuid, or refuse."""
+    """Return the attendee who signed in to a meeting under a uuid, or refuse."""
     seat = state.seats.get(name)
     if seat is None:
         raise Refusal(_("没有签到，请先签到。"))

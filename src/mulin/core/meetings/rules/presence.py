@@ -49,7 +49,7 @@ class Headcount:
 
 
 def list_seats_present(seats: Mapping[str, Seat], moment: datetime) -> tuple[str, ...]:
-    """List the seats present at a moment; a seat represented by a proxy is present while the proxy is."""
+    """List a meeting's attendees present at a moment; one represented by a proxy is present while the proxy is."""
     return tuple(uuid for uuid, seat in seats.items() if _is_seat_present(seats, seat, moment))
 
 
@@ -66,7 +66,7 @@ def list_eligible_roll_lines(procedure: Procedure, meeting: MeetingState) -> lis
 
 
 def count_entitled_voters(meeting: MeetingState) -> int:
-    """Count a meeting's entitled voters: those on its roll, or else the number given in the call."""
+    """Count a meeting's entitled voters: those on its roll, or else the number given when it was scheduled."""
     return (
         len(list_eligible_roll_lines(meeting.procedure or NO_PROCEDURE, meeting)) if meeting.roll else meeting.entitled
     )
@@ -85,7 +85,7 @@ def has_voting_right(procedure: Procedure, meeting: MeetingState, seat: Seat) ->
 def list_voting_seats(
     procedure: Procedure, meeting: MeetingState, moment: datetime, item: int | None = None
 ) -> tuple[str, ...]:
-    """List the seats that may vote on an item at a moment: one per person or household, without the recused."""
+    """List the attendees who may vote on an item at a moment: one per person or household, none recused."""
     there, aside = _collect_present_and_recused(procedure, meeting, moment, item)
     return tuple(root for root in there if root not in aside)
 

@@ -34,7 +34,7 @@ PURPOSES = ("inform", "hear", "decide", "evaluate")
 
 @dataclass(frozen=True)
 class Procedure:
-    """One version of a meeting's rules of procedure; `sources` gives the basis of each figure.
+    """One version of a meeting's rules of procedure; `sources` gives the legal or other basis of each rule.
 
     A figure without a source was set locally. `base` is what the majority is counted of: those present
     with a vote, all entitled, valid votes, or all votes. `working` names the fields that count working
@@ -97,7 +97,7 @@ class Procedure:
         return f"{self.code}@{self.starts_on.isoformat()}"
 
     def source(self, name: str) -> str:
-        """Return the stored source of one figure, or `LOCAL` if it was set locally."""
+        """Return the stored legal or other basis of one of the procedure's rules, or `LOCAL` if set locally."""
         return self.sources.get(name, LOCAL)
 
     def facts(self) -> dict[str, Any]:
@@ -128,7 +128,7 @@ def _to_json_value(value: object) -> object:
 
 
 def deserialize_procedure(facts: Mapping[str, Any], sources: Mapping[str, str] | None = None) -> Procedure:
-    """Rebuild a procedure from its serialised fields and optional sources."""
+    """Rebuild a meeting procedure from its serialised fields and, optionally, the basis of each rule."""
     made: dict[str, Any] = {name: facts[name] for name in FACTS if name in facts}
     for name in SHARES:
         made[name] = Share(*made[name]) if made.get(name) else None

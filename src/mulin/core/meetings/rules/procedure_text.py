@@ -63,7 +63,7 @@ _SHARES = {(1, 2): gettext_lazy("一半"), (1, 3): gettext_lazy("三分之一"),
 
 @dataclass(frozen=True)
 class ProcedureFigure:
-    """One rule of a procedure for display; `source` is empty if set locally, `checked` if the source was read."""
+    """One meeting rule for display; `source` is its basis (empty if local), `checked` if that was verified."""
 
     name: str
     title: str
@@ -75,7 +75,7 @@ class ProcedureFigure:
 
     @property
     def ground(self) -> str:
-        """Return a short label for the rule's source."""
+        """Return a short label for the legal or other basis of a meeting rule."""
         return (self.source or _("本地定的")) if self.checked else _("没有对过原文")
 
 
@@ -238,7 +238,7 @@ _FIGURES: tuple[tuple[str, object, Callable[[Procedure], str]], ...] = (
 
 
 def _find_figure_start_date(procedure: Procedure, name: str, earlier: Sequence[Procedure]) -> date | None:
-    """Return the day since which a figure has had its value, or None if it never changed."""
+    """Return the day since which a procedure's rule has had its value, or None if it never changed."""
     for other in earlier:
         if getattr(other, name) != getattr(procedure, name):
             break

@@ -120,7 +120,7 @@ def apply_item_added(state: MeetingState, said: MeetingEntry) -> MeetingState:
 
 
 def apply_item_classified(state: MeetingState, said: MeetingEntry) -> MeetingState:
-    """Set an agenda item's subject, prior party discussion and mandate."""
+    """Set an agenda item's topic category, its prior discussion by the Party body, and any mandate for it."""
     require_meeting_not_over(state)
     fact = said.payload
     item = get_agenda_item(state, fact["order"])

@@ -38,7 +38,7 @@ def _get_checked_event_time(state: MeetingState, said: MeetingEntry, name: str =
 
 
 def apply_signed_in(state: MeetingState, said: MeetingEntry) -> MeetingState:
-    """Add a seat for a person who signed in to a meeting."""
+    """Add a person who signed in to the attendees in a meeting's state."""
     fact = said.payload
     came_at = _get_checked_event_time(state, said, "came_at")
     require(state.starts_at is not None, _("还没有定开会的时间和地点。"))
@@ -96,7 +96,7 @@ def _require_valid_proxy(state: MeetingState, seat: Seat) -> None:
 
 
 def apply_signed_out(state: MeetingState, said: MeetingEntry) -> MeetingState:
-    """Set a seat's time of leaving; it may replace the later time at which the sitting was adjourned."""
+    """Set an attendee's time of leaving; it may replace the later time at which the sitting was adjourned."""
     fact = said.payload
     left_at = _get_checked_event_time(state, said, "left_at")
     seat = get_signed_in_seat(state, fact["seat"])

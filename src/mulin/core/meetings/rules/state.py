@@ -218,7 +218,7 @@ class MeetingState:
 
     @property
     def seat_numbers(self) -> dict[str, int]:
-        """Return the fixed number of each seat in the current sitting, assigned in order of signing in."""
+        """Return each attendee's fixed number in the current sitting, assigned in order of signing in."""
         free = (n for n in count(1) if (self.sitting, n) not in self.struck_seats)
         return dict(zip(self.sitting_seats, free, strict=False))
 
@@ -229,12 +229,12 @@ class MeetingState:
 
     @property
     def sitting_seats(self) -> dict[str, Seat]:
-        """Return the seats of the current sitting."""
+        """Return the attendance records of the meeting's current sitting."""
         return {uuid: seat for uuid, seat in self.seats.items() if seat.sitting == self.sitting}
 
     @property
     def attendees(self) -> set[str]:
-        """Return the seats of the people who attended the current sitting in person."""
+        """Return the attendance records of the people who came to the current sitting in person."""
         return {uuid for uuid, seat in self.sitting_seats.items() if not seat.proxy}
 
     @property

@@ -17,7 +17,7 @@ ADULT, POSTING_DAYS = 18, 15
 
 
 def _build_figure_sources(law: str, articles: dict[int, str]) -> dict[str, str]:
-    """Map each figure to its citation, given the figures that each article of a law sets."""
+    """Map each rule of a meeting procedure to its legal citation, given the rules that each article sets."""
     return {name: format_citation(law, article) for article, names in articles.items() for name in names.split()}
 
 

@@ -31,7 +31,7 @@ class ChannelCount:
 
     @property
     def returned(self) -> int:
-        """Return the number of votes cast by this method, including invalid ones."""
+        """Return the number of votes cast by one voting method (hand, paper, secret), including invalid ones."""
         return self.yes + self.no + self.abstain + self.invalid
 
 
@@ -66,7 +66,7 @@ class MotionTally:
 
     @property
     def returned(self) -> int:
-        """Return the total of votes over all methods, including invalid ones."""
+        """Return the total of votes cast by hand, paper and secret ballot, including invalid ones."""
         return sum(count.returned for count in self.counts)
 
 
@@ -107,7 +107,7 @@ def require_plausible_tally(procedure: Procedure, tally: MotionTally) -> None:
 
 
 def _evaluate_owners_vote(quorum: Share, majority: Share, tally: MotionTally) -> tuple[bool, str]:
-    """Check an owners' vote for turnout by head and area and for a majority by area (Civil Code, article 278)."""
+    """Check a homeowners' vote: turnout by owners and floor area, majority by area (Civil Code, article 278)."""
     area, area_yes = sum(count.area for count in tally.counts), sum(count.area_yes for count in tally.counts)
     areas = {
         "all": tally.area,

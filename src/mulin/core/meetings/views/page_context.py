@@ -46,6 +46,6 @@ def submit_form_action(form: forms.Form, act: Callable[[dict[str, Any]], object]
 
 
 def find_viewer_community(viewer: Viewer) -> Place | None:
-    """Return the one community where the viewer calls meetings; None for the office, or with several or none."""
+    """Return the one community where the viewer convenes meetings; None if sub-district-wide, several or none."""
     paths = {grant.path for grant in viewer.grants if grant.verb == "meeting.call"}
     return list_communities().filter(path=paths.pop()).first() if len(paths) == 1 else None

@@ -73,7 +73,7 @@ def _list_versions_or_404(code: str, place: Place | None) -> list[Any]:
 
 
 def _list_communities_with_overrides(code: str, today: date) -> list[Place]:
-    """List the communities that have their own figures for a procedure, today or planned."""
+    """List the communities that override a meeting procedure's rules, today or from a future day."""
     rows = list(LocalFigures.objects.filter(code=code).select_related("place").order_by("place__path", "starts_on"))
     current = {row.place: row for row in rows if row.starts_on <= today}
     counting = [row for row in rows if row.starts_on > today or row == current[row.place]]
@@ -82,7 +82,7 @@ def _list_communities_with_overrides(code: str, today: date) -> list[Place]:
 
 @declare_page_access(everybody=True)
 def show_procedure_detail(request: Request, code: str) -> HttpResponse:
-    """Show one procedure with each figure, its source and the earlier versions."""
+    """Show one meeting procedure with each rule, its legal or other basis, and the earlier versions."""
     viewer, today, kind = request.viewer, to_local_date(timezone.now()), rule_kinds.get_rule_kind(code)
     meeting, version = None, request.GET.get("version")
     if number := request.GET.get("meeting", "").replace("\x00", ""):
@@ -151,13 +151,13 @@ def _serve_procedure_form(request: Request, one: Any, place: Place | None) -> Ht
 
 @declare_page_access(verb=VERB, post=True)
 def edit_procedure(request: Request, code: str) -> HttpResponse:
-    """Show and handle the form that changes a procedure's figures for the whole sub-district."""
+    """Show and handle the form that changes a meeting procedure's rules for the whole sub-district."""
     return _serve_procedure_form(request, _list_versions_or_404(code, None)[0], None)
 
 
 @declare_page_access(verb="meeting.call", post=True)
 def edit_local_procedure(request: Request, code: str, community: str) -> HttpResponse:
-    """Show and handle the form that changes a procedure's figures for one community."""
+    """Show and handle the form that changes a meeting procedure's rules for one community."""
     place = gate.get_visible_or_404(list_communities(), request.viewer, "read", code=community)
     require_permission_at(request.viewer, rule_kinds.get_rule_kind(code).verb, place.path)
     if _list_versions_or_404(code, None)[0].held_in not in ("", place.kind):

@@ -29,7 +29,7 @@ from mulin.core.workbench import Action, ActionSubject, Link, Record, build_due_
 
 @dataclass(frozen=True)
 class MeetingNextStep:
-    """The next step on a meeting's record: an action name or link, and the header's sentence.
+    """The next step shown on a meeting's staff page: an action name or link, and the header's sentence.
 
     `waits` means that it is not due yet. An app's step comes after the meeting's own, unless it is `first`.
     """

@@ -56,7 +56,7 @@ EDITABLE_STATES = frozenset({Meeting.State.WANTED, Meeting.State.NOTICED, Meetin
 def _collect_new_roll_lines(
     form: AddToRollForm, meeting: Meeting, before: list[Listed], by: Viewer, now: datetime
 ) -> list[actions.NewRollLine]:
-    """List everybody whom the form adds: picked, typed, in the chosen group or on the previous roll."""
+    """List everybody to add to a meeting's roll: picked, typed, in the chosen group or on the previous roll."""
     data = form.cleaned_data
     more = {name: data[name] for name in ("capacity", "affected", "named", "of_age")}
     people = [form.found[uuid] for uuid in data.get("people", ())]

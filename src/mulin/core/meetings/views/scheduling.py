@@ -44,7 +44,7 @@ from mulin.core.workbench import Action, ActionSubject, serve_action
 
 @declare_page_access(verb="meeting.call", post=True)
 def add_meeting(request: Request) -> HttpResponse:
-    """Show and handle the form that creates a meeting which no matter requested."""
+    """Show and handle the form that creates a meeting directly, rather than for an escalated matter."""
     viewer, now = request.viewer, timezone.now()
     places, own, way = (
         list_permitted_places(viewer, "meeting.call"),

@@ -27,7 +27,7 @@ def _require_sensitive_permission(keys: Iterable[int], by: Viewer) -> None:
 def save_imported_facts(
     *, numbers: Mapping[int, str], marks: Sequence[Mark], by: Viewer, now: datetime
 ) -> list[IdentityNumber | Mark]:
-    """Store validated identity numbers (by person's primary key) and new or changed marks; return the new rows."""
+    """Store imported identity numbers and new or changed resident tags (marks); return the new rows."""
     _require_sensitive_permission([*numbers, *(mark.person_id for mark in marks)], by)
     rows = [
         encryption.encrypt_identity_number(IdentityNumber(person_id=key, recorded_at=now, recorded_by=by.ref), number)
@@ -43,14 +43,14 @@ def save_imported_facts(
 
 
 def delete_imported_facts(*, rows: Sequence[IdentityNumber] | Sequence[Mark], by: Viewer, now: datetime) -> None:  # noqa: ARG001
-    """Delete the identity numbers, or the marks, that an import created."""
+    """Delete the identity numbers, or the resident tags (marks), that an import created."""
     _require_sensitive_permission((row.person_id for row in rows), by)
     if rows:
         type(rows[0]).objects.filter(pk__in=[row.pk for row in rows]).delete()
 
 
 def restore_mark(*, mark: Mark, values: Mapping[str, Any], by: Viewer, now: datetime) -> None:  # noqa: ARG001
-    """Restore a mark's fields to the values they had before an import changed them."""
+    """Restore the fields of a resident's tag (mark) to the values they had before an import changed them."""
     _require_sensitive_permission([mark.person_id], by)
     try:
         with transaction.atomic():

@@ -40,7 +40,7 @@ def propose_mark_kind(
     now: datetime,
     type: str = MarkKind.Type.FLAG,  # noqa: A002 - the name of the column
 ) -> MarkKind:
-    """Propose a kind of resident mark for a community or the street; it cannot be used until approved."""
+    """Propose a kind of resident tag (mark) for a community or the sub-district; it is unusable until approved."""
     require_permission_at(by, SENSITIVE, place.path)
     name, purpose, ground = (
         clean_unencrypted_text(name, 20),
@@ -79,7 +79,7 @@ def _lock_mark_kind(kind: MarkKind) -> MarkKind:
 
 
 def approve_mark_kind(*, kind: MarkKind, by: Viewer, now: datetime) -> None:
-    """Approve another worker's proposed mark kind, which also adds it to the privacy notice."""
+    """Approve a kind of resident tag (mark) that another worker proposed, adding it to the privacy notice."""
     require_permission_at(by, APPROVE, kind.place_path)
     with transaction.atomic():
         row = _lock_mark_kind(kind)
@@ -90,7 +90,7 @@ def approve_mark_kind(*, kind: MarkKind, by: Viewer, now: datetime) -> None:
 
 
 def retire_mark_kind(*, kind: MarkKind, by: Viewer, now: datetime) -> int:
-    """Decline, withdraw or retire a mark kind, delete its marks and return how many were deleted."""
+    """Decline, withdraw or retire a kind of resident tag (mark), delete its tags and return how many."""
     with transaction.atomic():
         row = _lock_mark_kind(kind)
         is_own_proposal = row.approved_at is None and row.proposed_by == by.ref

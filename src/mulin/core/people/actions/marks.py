@@ -22,7 +22,7 @@ LONGEST_VALUE = 80
 
 
 def clean_mark_value(kind: MarkKind, text: str) -> str:
-    """Validate and normalise the detail text of a mark."""
+    """Validate and normalise the detail text of a tag (mark) on a resident's record."""
     value = clean_unencrypted_text(text, LONGEST_VALUE)
     require_allowed_subject(value)
     require(value or kind.type != MarkKind.Type.TEXT, _("“%(name)s”要写内容。") % {"name": kind.title})
@@ -30,7 +30,7 @@ def clean_mark_value(kind: MarkKind, text: str) -> str:
 
 
 def set_mark_checked(mark: Mark, kind: MarkKind, viewer: Viewer, today: date) -> None:
-    """Record that a resident's mark was reviewed today and compute its next review date; the caller saves."""
+    """Record that a resident's tag (mark) was reviewed today and set its next review date; the caller saves."""
     mark.checked_on, mark.checked_by, mark.check_due_on = today, viewer.ref, compute_review_date(today, kind.months)
 
 
@@ -39,7 +39,7 @@ def _validate_date_order(starts_on: date | None, ends_on: date | None) -> None:
 
 
 def _lock_person_and_reload_mark(mark: Mark, by: Viewer) -> Mark:
-    """Reload a mark with its person's row locked, so that two workers cannot add two marks of one kind."""
+    """Reload a resident's tag (mark) with the person locked, so that two workers cannot add two of one kind."""
     require_permission_at(
         by, SENSITIVE, Person.records.select_for_update(no_key=True).get(pk=mark.person_id).place_path
     )
@@ -50,7 +50,7 @@ def _lock_person_and_reload_mark(mark: Mark, by: Viewer) -> Mark:
 
 
 def _require_no_duplicate_mark(mark: Mark, kind: MarkKind, today: date) -> None:
-    """Refuse a mark if the person has another of the same kind and neither has ended."""
+    """Refuse a resident's tag (mark) if the person has another of the same kind and neither has ended."""
     running = Q(ends_on=None) | Q(ends_on__gte=today)
     if mark.ends_on is None or mark.ends_on >= today:
         others = Mark.objects.filter(running, person=mark.person_id, kind=mark.kind).exclude(pk=mark.pk)
@@ -69,7 +69,7 @@ def add_resident_mark(
     starts_on: date | None = None,
     ends_on: date | None = None,
 ) -> Mark:
-    """Add a mark to a person; its kind must be in use where the person lives."""
+    """Add a tag (mark) to a resident's record; its kind must be in use where the person lives."""
     with transaction.atomic():
         row, today = Person.records.select_for_update(no_key=True).get(pk=person.pk), to_local_date(now)
         require_permission_at(by, SENSITIVE, row.place_path)
@@ -88,7 +88,7 @@ def add_resident_mark(
 def update_resident_mark(
     *, mark: Mark, value: str, starts_on: date | None, ends_on: date | None, by: Viewer, now: datetime
 ) -> Mark:
-    """Update a mark's detail and dates, which can end or reopen it; this also counts as a review."""
+    """Update the detail and dates of a resident's tag (mark), which may end or reopen it; counts as a review."""
     with transaction.atomic():
         row, kind, today = (
             _lock_person_and_reload_mark(mark, by),
@@ -104,7 +104,7 @@ def update_resident_mark(
 
 
 def confirm_marks(*, marks: Sequence[Mark], by: Viewer, now: datetime) -> None:
-    """Record that these marks were reviewed and are still true."""
+    """Record that these tags (marks) on residents' records were reviewed and are still true."""
     rows, kinds = (
         list(Mark.objects.filter(pk__in=[one.pk for one in marks]).select_related("person")),
         get_mark_kinds_by_code(),
@@ -116,6 +116,6 @@ def confirm_marks(*, marks: Sequence[Mark], by: Viewer, now: datetime) -> None:
 
 
 def delete_resident_mark(*, mark: Mark, by: Viewer, now: datetime) -> None:  # noqa: ARG001
-    """Delete a mark that was recorded by mistake."""
+    """Delete a tag (mark) that was put on a resident's record by mistake."""
     with transaction.atomic():
         _lock_person_and_reload_mark(mark, by).delete()

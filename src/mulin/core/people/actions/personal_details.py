@@ -66,7 +66,7 @@ def update_personal_details(
     based_on: str = "",
     despite_number: bool = False,
 ) -> Person:
-    """Update the `PARTICULARS` fields named in `values`; without a birth date, the birth year stays.
+    """Update the personal detail fields named in `values`; without a birth date, the birth year stays.
 
     A new birth date or sex that contradicts the identity number is accepted only with `despite_number`.
     """

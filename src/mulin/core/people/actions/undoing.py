@@ -27,7 +27,7 @@ def delete_unused_people(
     now: datetime,  # noqa: ARG001
     but: Collection[str] = (),
 ) -> dict[int, str]:
-    """Delete people registered by mistake, except those that a card, a voice or any other row refers to.
+    """Delete people registered by mistake, unless a sign-in card, a report or any other row refers to them.
 
     Returns, for each person kept, the primary key and the label of the referring model. `but` names models
     whose references do not count.

@@ -57,6 +57,6 @@ __all__ = [
 
 
 def register_builtin_facts() -> None:
-    """Register the facts that come from the residents' own records."""
+    """Register the filterable resident attributes (facts) that come from the residents' own records."""
     register(*personal.FACTS, *ages.FACTS, *homes.FACTS, *households.FACTS, *marks.FACTS)
     register_fact_source(marks.PREFIX, marks.list_mark_facts)

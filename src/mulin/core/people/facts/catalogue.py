@@ -38,7 +38,7 @@ _HINT = re.compile(r"\([^()]*\)|[*★※:]")
 
 
 class FactType(StrEnum):
-    """The type of a fact's value: a `str`, an `int`, a `date`, a `bool`, or the code of a `FactChoice`."""
+    """The type of a resident attribute's value: text, integer, date, boolean, or the code of a choice."""
 
     TEXT = "text"
     NUMBER = "number"
@@ -49,7 +49,7 @@ class FactType(StrEnum):
 
 @dataclass(frozen=True)
 class FactChoice:
-    """One possible value of a fact; `spellings` are the Chinese words forms use for it, commonest first."""
+    """One possible value of a resident attribute; `spellings` are its Chinese wordings, commonest first."""
 
     code: str
     label: Text
@@ -66,7 +66,7 @@ class ConditionMatch:
 
 @dataclass
 class FactContext:
-    """The context of a query on resident facts: the viewer, the day, and the people whose values are loaded."""
+    """The context of a query on resident attributes: the viewer, the day, and the people to load values for."""
 
     viewer: Viewer
     now: datetime
@@ -76,7 +76,7 @@ class FactContext:
 
     @property
     def day(self) -> date:
-        """The day on which ages and marks are evaluated."""
+        """The day on which residents' ages and tags (marks) are evaluated."""
         return self.named_day or to_local_date(self.now)
 
     @cached_property
@@ -92,7 +92,7 @@ class FactContext:
         return Q((f"{column}__in", Person.objects.filter(self.communities).values("pk")))
 
     def load_once(self, load: Callable[[FactContext], Shared]) -> Shared:
-        """Run a loader once and cache its result for all facts that need it."""
+        """Run a loader once and cache its result for all resident attributes (facts) that need it."""
         if load not in self._shared:
             self._shared[load] = load(self)
         found: Shared = self._shared[load]
@@ -101,7 +101,7 @@ class FactContext:
 
 @dataclass(frozen=True)
 class Criterion:
-    """The functions with which a fact filters and counts residents.
+    """The functions with which residents are filtered and counted by one attribute (fact).
 
     A condition's values are short strings, as in a URL. `describe` turns a value into text, and returns ""
     for one it does not understand. `match` gets only understood values. `offered` are the values that the
@@ -152,7 +152,7 @@ class Fact:
 
     @property
     def sensitive(self) -> bool:
-        """Whether every read of this fact is written to the access log."""
+        """Whether every read of this resident attribute is written to the access log."""
         return bool(self.logged_as)
 
     def parse(self, text: str) -> Value:
@@ -187,7 +187,7 @@ class Fact:
         raise Refusal(said % {"text": text[:40], "fact": self.label, "words": words})
 
     def describe(self, value: Value) -> str:
-        """Return a value of this fact as text in the user's language."""
+        """Return a value of this resident attribute as text in the user's language."""
         if value is None:
             return _("不详")
         if isinstance(value, bool):
@@ -200,18 +200,18 @@ _sources: Registry[str, Callable[[], Iterable[Fact]]] = Registry()
 
 
 def register(*facts: Fact) -> None:
-    """Register resident facts; call this in `AppConfig.ready`."""
+    """Register filterable resident attributes (facts); call this in `AppConfig.ready`."""
     for fact in facts:
         _facts.add(fact.key, fact)
 
 
 def register_fact_source(prefix: str, source: Callable[[], Iterable[Fact]]) -> None:
-    """Register a function that builds facts from database rows; their keys begin with the prefix and a dot."""
+    """Register a function that builds resident attributes from database rows, keyed by `prefix` and a dot."""
     _sources.add(prefix, source)
 
 
 def list_facts(viewer: Viewer, path: str = "") -> list[Fact]:
-    """Return the facts that the viewer may read anywhere, or in the communities at or below a path."""
+    """Return the resident attributes that the viewer may read anywhere, or in communities at or below a path."""
 
     def paths_overlap(one: str, other: str) -> bool:
         return one.startswith(other) or other.startswith(one)
@@ -227,7 +227,7 @@ def list_facts(viewer: Viewer, path: str = "") -> list[Fact]:
 
 
 def get_facts(keys: Iterable[str]) -> dict[str, Fact]:
-    """Return the facts with these keys, without a permission check; unknown keys are left out."""
+    """Return the resident attributes (facts) with these keys, without a permission check; skip unknown keys."""
     wanted, known = list(keys), dict(_facts)
     for prefix in _sources.keys() & {key.partition(".")[0] for key in wanted if "." in key}:
         known |= {fact.key: fact for fact in _sources[prefix]()}
@@ -244,6 +244,6 @@ def build_heading_key(heading: str) -> str:
 
 
 def find_fact_by_heading(heading: str, catalogue: Iterable[Fact]) -> Fact | None:
-    """Return the fact with exactly this column heading, or None; the caller decides whose value is meant."""
+    """Return the resident attribute with exactly this column heading, or None; the caller decides whose it is."""
     key = build_heading_key(heading)
     return next((fact for fact in catalogue if key and key in map(build_heading_key, fact.headings)), None)

@@ -84,7 +84,7 @@ def build_choice_criterion(column: str, choices: Sequence[FactChoice]) -> Criter
 
 
 def build_flag_criterion(listed: Callable[[FactContext], ConditionMatch]) -> Criterion:
-    """Build a criterion for a fact of which only a yes is recorded (a membership); `NO` is "not recorded"."""
+    """Build a filter for an attribute of which only a yes is stored (a membership); "no" means not recorded."""
 
     def build_flag_match(value: str, reading: FactContext) -> ConditionMatch:
         found = listed(reading)

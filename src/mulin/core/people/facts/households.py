@@ -38,7 +38,7 @@ class HouseholdRow:
 
     @property
     def head(self) -> Person:
-        """The head of the household, or else its first member."""
+        """The head of the household (户主), or else its first member."""
         return self.members[0]
 
     @property

@@ -39,7 +39,7 @@ DETAIL_HEADINGS = {
 
 
 def _load_marks(reading: FactContext) -> dict[str, dict[int, Mark]]:
-    """Return, by kind and person, the mark that is in force on the day, or else one that has ended."""
+    """Return, by kind and person, the resident's tag (mark) in force on the day, or else one that has ended."""
     rows = gate.filter_visible(Mark.objects.filter(reading.build_people_filter()), reading.viewer, "list")
     found = defaultdict[str, dict[int, Mark]](dict)
     begun = rows.exclude(starts_on__gt=reading.day).order_by("checked_on", "pk")
@@ -53,7 +53,7 @@ def _is_mark_in_force(reading: FactContext, mark: Mark) -> bool:
 
 
 def _load_mark_flags(code: str, reading: FactContext) -> dict[int, Value]:
-    """Return by person whether a mark is in force; one never recorded is unknown, and only an ended one is no."""
+    """Return by person whether a tag (mark) is in force: unknown if never recorded, no only if it has ended."""
     return {pk: _is_mark_in_force(reading, mark) for pk, mark in reading.load_once(_load_marks)[code].items()}
 
 
@@ -66,7 +66,7 @@ def _load_mark_details(code: str, reading: FactContext) -> dict[int, Value]:
 
 
 def load_visible_mark_kinds(reading: FactContext) -> dict[str, MarkKind]:
-    """Return the mark kinds that the viewer may see, by code."""
+    """Return the kinds of resident tag (mark) that the viewer may see, by code."""
     return {kind.code: kind for kind in mark_kinds.list_visible_mark_kinds(reading.viewer)}
 
 
@@ -84,7 +84,7 @@ def _build_mark_match(code: str, reading: FactContext) -> ConditionMatch:
 
 
 def _build_scoped_mark_match(kind: MarkKind, reading: FactContext) -> ConditionMatch:
-    """Match the people who have a mark; outside the community that defined its kind, the value is unknown."""
+    """Match the residents who have a tag (mark); outside the community that defined its kind, it is unknown."""
     found = _build_mark_match(kind.code, reading)
     return ConditionMatch(found.yes, ~Q(place_path__startswith=kind.place_path)) if kind.place_path else found
 
@@ -111,7 +111,7 @@ def _build_mark_facts(kind: MarkKind) -> Iterator[Fact]:
 
 
 def list_mark_facts() -> list[Fact]:
-    """Return the facts of every mark kind in use, with one query."""
+    """Return the filterable resident attributes for every kind of tag (mark) in use, with one query."""
     return [fact for kind in mark_kinds.list_mark_kinds_at([""]) for fact in _build_mark_facts(kind)]
 
 

@@ -31,7 +31,7 @@ PURPOSE = gettext_noop("查名单或做统计")
 
 
 def parse_selection_date(text: str) -> date:
-    """Parse the date on which a selection is evaluated, refusing an implausible year."""
+    """Parse the date as of which a filter on residents is evaluated, refusing an implausible year."""
     day = parsing.parse_typed_date(text)
     if not FIRST_YEAR <= day.year <= LAST_YEAR:
         raise Refusal(_("看不懂日期“%(text)s”。请像 2026-11-03 这样写。") % {"text": text})
@@ -40,7 +40,7 @@ def parse_selection_date(text: str) -> date:
 
 @dataclass(frozen=True)
 class Condition:
-    """A filter condition: the fact `key` has one of `values`."""
+    """A filter condition on residents: the attribute named by `key` has one of `values`."""
 
     key: str
     values: tuple[str, ...]
@@ -83,7 +83,7 @@ class Selection:
 
     @classmethod
     def from_query(cls, query: QueryDict | str) -> Selection:
-        """Parse the query string of the residents' list, ignoring parameters that are not facts, such as order."""
+        """Parse the residents' list query string into filter conditions, ignoring other parameters such as order."""
         asked = QueryDict(query) if isinstance(query, str) else query
         given = {key: tuple(dict.fromkeys(filter(None, values))) for key, values in asked.lists() if any(values)}
         known = get_facts(given)
@@ -99,7 +99,7 @@ class Selection:
         )
 
     def to_query(self) -> QueryDict:
-        """Return the query string that `from_query` parses; a second condition on one fact goes under `also`."""
+        """Return the resident filter as a query string; a second condition on one attribute goes under `also`."""
         query = QueryDict(mutable=True)
         for condition in self.conditions:
             if condition.key in query:
@@ -123,11 +123,11 @@ class Selection:
 
     @property
     def uncounted_url(self) -> str:
-        """The URL of the list of residents who lack the data to decide."""
+        """The URL of the list of residents for whom missing data leaves open whether they meet the filter."""
         return replace(self, uncounted=True).url
 
     def run(self, viewer: Viewer, now: datetime, *, among: QuerySet[Person] | None = None) -> SelectionResult:
-        """Evaluate the selection for a viewer, over `among` or else the residents living here on the day.
+        """Evaluate the resident filter for a viewer, over the people in `among` or else all residents on the day.
 
         Raises a `Refusal` for a condition that is not understood or not permitted.
         """
@@ -155,7 +155,7 @@ class CheckedCondition:
         return _("、").join(self.values.values())
 
     def match(self, reading: FactContext) -> ConditionMatch:
-        """Return the condition as `Q` objects; where the viewer lacks the fact's permission, all are unknown."""
+        """Return the condition as `Q` objects; people whose attribute the viewer may not read count as unknown."""
         parts = [self.criterion.match(value, reading) for value in self.criterion.join(list(self.values), reading)]
         yes, unknown = reduce(or_, (part.yes for part in parts)), reduce(or_, (part.unknown for part in parts))
         permitted = reading.viewer.build_scope_filter(self.fact.verb) if self.fact.verb else Q()
@@ -176,7 +176,7 @@ def validate_condition(condition: Condition, fact: Fact | None, reading: FactCon
 
 @dataclass(frozen=True)
 class SelectionResult:
-    """A selection evaluated for one viewer; reading the people of a sensitive condition logs each access."""
+    """A resident filter evaluated for one viewer; reading who meets a sensitive condition logs each access."""
 
     selection: Selection
     reading: FactContext

@@ -30,7 +30,7 @@ def load_fact_values(
     purpose: str = PURPOSE,
     log: bool = True,
 ) -> dict[int, dict[str, Value]]:
-    """Return fact values on a day, by person's primary key and fact key.
+    """Return residents' attribute values on a day, by person's primary key and attribute key.
 
     The caller must already have checked that the viewer may see the people. A value is None if it is
     unknown, if the viewer may not read it, or if the key no longer names a fact. Access to a sensitive fact
@@ -64,7 +64,7 @@ def load_household_values(
     purpose: str = PURPOSE,
     log: bool = True,
 ) -> dict[int, dict[str, Value]]:
-    """Return the fact values of households by the primary key of each `head`.
+    """Return households' attribute values, keyed by the primary key of each head of household.
 
     A household has a mark, or any other yes, if one of its members has. Everything else is the head's.
     """

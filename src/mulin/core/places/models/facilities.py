@@ -11,7 +11,7 @@ from mulin.core.i18n import language
 
 
 class Need(models.Model):
-    """An everyday need such as a pharmacy, versioned by start date; `counts` puts it in the ten-minute walk."""
+    """A dated version of an everyday need, such as a pharmacy; `counts` includes it in the ten-minute area."""
 
     code = models.CharField(max_length=20)
     name = models.CharField(max_length=40)

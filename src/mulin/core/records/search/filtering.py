@@ -115,7 +115,7 @@ def _exclude_longer_numbers(rows: QuerySet[Row], asked: Query, columns: Sequence
 def filter_by_search(
     queryset: QuerySet[Row], kind: str, words: str, *, marks: Sequence[str] = (), few: bool = False, exact: bool = False
 ) -> QuerySet[Row]:
-    """Filter rows to those that contain every search word and one of the `marks`, if given; newest first.
+    """Filter rows to those with every search word and, if given, one of the index tags `marks`; newest first.
 
     With no word and no mark it returns every row, newest first. `few` says that hardly any word occurs in
     many rows of the kind, as with names. The words are parsed as people type them (`parse_search_question`);

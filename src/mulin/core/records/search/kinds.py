@@ -54,7 +54,7 @@ _kinds: Registry[str, SearchKind] = Registry()
 
 
 def compute_key_range_start(kind: str) -> int:
-    """Return the start of a kind's key range in the search index; an object's key is this plus its pk.
+    """Return where an object type's keys start in the search index; an object's key is this plus its pk.
 
     Examples
     --------
@@ -66,7 +66,7 @@ def compute_key_range_start(kind: str) -> int:
 
 
 def register(kind: SearchKind) -> None:
-    """Register a searchable kind, replacing one of the same name.
+    """Register a type of object for full-text search, replacing one of the same name.
 
     Raises
     ------
@@ -85,10 +85,10 @@ def list_search_kinds() -> list[SearchKind]:
 
 
 def get_search_columns(name: str) -> Sequence[str]:
-    """Return the lookups that hold a searchable kind's texts, if it declares any."""
+    """Return the field lookups that hold a searchable object type's texts, if it declares any."""
     return _kinds[name].columns if name in _kinds else ()
 
 
 def get_search_kind(name: str) -> SearchKind:
-    """Return the searchable kind with this name."""
+    """Return the searchable object type with this name."""
     return _kinds[name]

@@ -61,7 +61,7 @@ def _clear_search_index(using: str) -> None:
 
 
 def verify_search_kind(kind: SearchKind) -> Iterator[int | Finding]:
-    """Yield a finding wherever a kind's index differs from its texts, and the counts of texts examined."""
+    """Yield a finding wherever an object type's search index differs from its texts, and progress counts."""
     start = compute_key_range_start(kind.name)
     behind = start
     for some in iter_batches(kind.texts(None)):

@@ -63,7 +63,7 @@ class StoryPart:
 
 
 class CellSketch(NamedTuple):
-    """A cell's layout before the text is flowed in; `spare` lines go above headings or stay empty."""
+    """The layout of a story's page area before text is added; `spare` lines go above headings or stay empty."""
 
     cost: int
     air: int
@@ -74,7 +74,7 @@ class CellSketch(NamedTuple):
 
 
 class CellPlan(NamedTuple):
-    """The layout of one story in one cell: photo size, filler rows and placed text."""
+    """The layout of one story in its area of a newspaper page: photo size, filler rows and placed text."""
 
     cost: int
     air: int

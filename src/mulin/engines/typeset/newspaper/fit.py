@@ -120,7 +120,7 @@ def fit_stories_to_pages(
 def _split_and_pin_stories(
     broken: Sequence[tuple[Story, tuple[LineBlock, ...]]], grid: Grid, pins: Mapping[str, int], pages: int
 ) -> tuple[list[StoryPart], dict[int, int], list[DroppedStory]]:
-    """Return the story parts to fit, the pages of the pinned ones, and the stories that cannot be placed."""
+    """Return the story parts to lay out, the pages of those pinned to one, and the stories that cannot fit."""
     pieces: list[StoryPart] = []
     places: dict[int, int] = {}
     refused: list[DroppedStory] = []

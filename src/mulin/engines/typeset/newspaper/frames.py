@@ -19,7 +19,7 @@ def find_empty_strip(page: SolvedPage, grid: Grid) -> Box | None:
 
 
 def build_page_frames(cells: CellLayouts, pages: PageSolver, number: int, page: SolvedPage) -> list[Frame]:
-    """Build a page's story frames, mirroring every other band so that wide stories do not line up."""
+    """Position a page's stories, mirroring every other row of stories so that wide ones do not line up."""
     frames = []
     row = FOLIO_ROWS if number else MASTHEAD_ROWS
     for order, band in enumerate(page.bands):

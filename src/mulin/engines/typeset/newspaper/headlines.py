@@ -99,7 +99,7 @@ class HeadlineBreakCosts:
 
 @dataclass(frozen=True)
 class Headline:
-    """A laid-out headline: its lines and font size, the deck, the byline, and the rows they take together."""
+    """A laid-out headline: its lines and font size, the subtitle, the byline, and the rows they take together."""
 
     lines: tuple[str, ...]
     size: int

@@ -62,7 +62,7 @@ def list_band_arrangements(band: tuple[int, ...]) -> list[tuple[Column, ...]]:
 
 @cache
 def list_band_transitions(count: int) -> tuple[tuple[tuple[int, tuple[int, ...]], ...], ...]:
-    """List, for each set of stories already on a page, the groups of stories that can form the next band.
+    """List, for each set of stories already on a page, the groups of stories that can go in the next row.
 
     A set is a bitmask; a band has the first unplaced story and up to two others.
 
@@ -99,7 +99,7 @@ class SolvedPage:
 
 
 class PageSolver:
-    """The exact solver for single pages, which caches the results that pages have in common."""
+    """The exact solver for the layout of single newspaper pages, caching results that pages have in common."""
 
     def __init__(self, cells: CellLayouts, *, fillers: bool) -> None:
         self._cells = cells
@@ -230,7 +230,7 @@ class PageSolver:
         raise AssertionError("a page that was reached can be walked back")
 
     def split_column_height(self, width: int, pieces: tuple[int, ...], height: int) -> tuple[int, ...]:
-        """Return the heights of the stories stacked in one column of a band."""
+        """Return the heights of the newspaper stories that are stacked above one another in one column."""
         if len(pieces) == 1:
             return (height,)
         above, below = (self._cells.get_costs_by_height(piece, width) for piece in pieces)

@@ -41,7 +41,7 @@ class PageAssignmentSearch:
         return {name: (1 + order % inner) % len(self._rows) for order, name in enumerate(names)}
 
     def estimate_story_area(self, piece: int) -> int:
-        """Return the column lines a story takes at its best size, headline and photo included."""
+        """Return the area, in lines of one column, that a story takes at its best size with headline and photo."""
         tries = [(int(costs.min()), int(costs.argmin()) * width) for width, costs in self._list_costs_by_width(piece)]
         return min(tries)[1]
 

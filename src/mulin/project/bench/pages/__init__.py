@@ -70,7 +70,7 @@ def bench_all_pages(size: TownSize, *, rounds: int, times: int) -> Iterator[Figu
 
 
 def _bench_monthly_indicators() -> Figure:
-    """Time computing all of last month's figures for the four distance indicators."""
+    """Time computing all of last month's figures for the sub-district's performance indicators."""
     from django.utils import timezone  # noqa: PLC0415
 
     from mulin.core.indicators import compute  # noqa: PLC0415

@@ -159,7 +159,7 @@ def build_bare_search_view(path: str, words: str) -> View:
 
 
 def build_bare_intake_view(place: Place) -> View:
-    """Return a baseline view that inserts a voice's rows with no validation, register entry or permission check."""
+    """Return a baseline view that inserts a report (voice) without validation, register entry or access check."""
 
     def insert_bare_voice(request: HttpRequest) -> HttpResponse:
         now = timezone.now()

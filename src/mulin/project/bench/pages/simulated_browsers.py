@@ -110,7 +110,7 @@ def build_signed_in_browser(login: Login, *, how: str) -> Browser:
 
 
 def build_receipt_browser(number: str) -> Browser:
-    """Return a browser whose session has already entered the secret of a voice's receipt."""
+    """Return a simulated browser that has already entered the secret code from a resident's report receipt."""
     session = SessionStore()
     session[RECEIPTS_SESSION_KEY] = [number]
     session.save()

@@ -61,7 +61,7 @@ def clone_row(row: Row, by: timedelta, **changes: Any) -> Row:
 
 @dataclass
 class CloneSource:
-    """A matter with its voices, or a voice without a matter, that can be cloned."""
+    """A matter with its residents' reports (voices), or a report without a matter, that can be cloned."""
 
     threads: list[Thread]
     voices: list[Voice]
@@ -71,7 +71,7 @@ class CloneSource:
 
     @property
     def first(self) -> datetime:
-        """The time at which the source's first thread was opened."""
+        """The time at which the first thread of the matter or report to be cloned was opened."""
         return self.threads[0].opened_at
 
     @property
@@ -150,7 +150,7 @@ class PayloadRewriter:
 
 
 class CloneContext:
-    """The residents who can speak in clones, and the reference numbers issued so far."""
+    """The residents who can be reporters of cloned reports, and the reference numbers issued so far."""
 
     def __init__(self, seed: int) -> None:
         self.chance = random.Random(f"twins {seed}")  # noqa: S311 - a made-up town
@@ -277,7 +277,7 @@ def _is_voice_text(one: CloneSource, thread: Thread, name: str) -> bool:
 def _pick_replacement_speaker(
     voice: Voice, town: CloneContext, words: PayloadRewriter
 ) -> tuple[dict[str, int | None], str]:
-    """Return field values and the place path for a random resident who replaces a voice's speaker."""
+    """Return field values and the place path of a random resident, to be the reporter of a cloned report."""
     if voice.speaker is None:
         return {"place_id": voice.place_id}, voice.place_path
     pk, name, place, path = town.chance.choice(town.neighbours[voice.place_path.split("/")[1]])

@@ -25,7 +25,7 @@ SEED = 1
 
 
 def format_size_label(size: int) -> str:
-    """Format a number of voices as it appears in figure names.
+    """Format a number of residents' reports (voices) as it appears in the names of benchmark results.
 
     Examples
     --------

@@ -40,7 +40,7 @@ KLASS = "ordinary"
 
 @dataclass(frozen=True)
 class VoiceSource:
-    """A community's doors, from which generated voices come, and the committee responsible there."""
+    """A community's flats, from which generated residents' reports come, and its responsible committee."""
 
     code: str
     doors: list[Place]
@@ -48,7 +48,7 @@ class VoiceSource:
 
 
 def list_voice_sources() -> list[VoiceSource]:
-    """Return up to 400 doors and the committee of every community that has doors."""
+    """Return up to 400 flats (doors) and the committee of every community that has flats."""
     found = []
     for place in list_communities():
         doors = list(Place.objects.filter(path__startswith=place.path, kind="door").order_by("pk")[:400])
@@ -58,7 +58,7 @@ def list_voice_sources() -> list[VoiceSource]:
 
 
 class VoiceGenerator:
-    """A bulk generator of voices, recorded one second apart up to `now`."""
+    """A bulk generator of residents' reports (voices), recorded one second apart up to `now`."""
 
     def __init__(self, *, seed: int, now: datetime) -> None:
         self.chance = random.Random(f"crowd {seed}")  # noqa: S311 - a made-up town

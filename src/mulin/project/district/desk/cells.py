@@ -41,7 +41,7 @@ def build_nightly_job_cell(street: Street, name: str) -> Cell:
 def build_indicator_cell(
     sums: dict[str, Any] | None, again: dict[str, Any] | None, least: int, silent: str = ""
 ) -> Cell:
-    """Build a table cell with a rate or median, its counts and any recount; `silent` labels those left out."""
+    """Build a table cell with an indicator's rate or median, its counts, those left out, and any recount."""
     if sums is None:
         return Cell(UNKNOWN, note=_("没有可比的数"), style="soft")
 

@@ -36,7 +36,7 @@ def _build_card_context(file: str, **more: Any) -> dict[str, Any]:
 
 @declare_page_access(verb=VIEW_PERMISSION)
 def list_district_method_cards(request: Request) -> HttpResponse:
-    """List the method cards that the sub-districts have published."""
+    """List the cards describing working practices (method cards) that the sub-districts have published."""
     require_district_access(request.viewer)
     rows = gate.filter_visible(MethodCard.objects.filter(street__removed_at=None), request.viewer, "list")
     listing = Listing(
@@ -54,7 +54,7 @@ def list_district_method_cards(request: Request) -> HttpResponse:
 
 @declare_page_access(verb=VIEW_PERMISSION, post=True)
 def show_district_method_card(request: Request, uuid: UUID) -> HttpResponse:
-    """Show a method card, with the action that forwards it to other sub-districts."""
+    """Show a card describing a working practice, with the action that forwards it to other sub-districts."""
     by = request.viewer
     card = gate.get_visible_or_404(MethodCard.objects.filter(street__removed_at=None), by, "read", uuid=uuid)
     send = Action(
@@ -78,7 +78,7 @@ def show_district_method_card(request: Request, uuid: UUID) -> HttpResponse:
 
 @declare_page_access(verb=PUBLISH_PERMISSION, post=True)
 def show_method_card_offer(request: Request, uuid: UUID) -> HttpResponse:
-    """Show a method card that the district offered to this sub-district, with accept and decline actions."""
+    """Show a working-method card that the district offered to this sub-district, to accept or decline."""
     by = request.viewer
     offer = gate.get_visible_or_404(Offer.objects.all(), by, "read", uuid=uuid)
 

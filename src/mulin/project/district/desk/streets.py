@@ -109,7 +109,7 @@ def _build_street_context(street: Street) -> dict[str, Any]:
 
 @declare_page_access(verb=VIEW_PERMISSION, or_verb=ADMIN_PERMISSION, post=True)
 def show_connected_street(request: Request, uuid: UUID) -> HttpResponse:
-    """Show one sub-district with its alarms and witnessed check codes."""
+    """Show one sub-district with its alarms and the daily check codes that the district recorded from it."""
     street = gate.get_visible_or_404(Street.objects.all(), request.viewer, "read", uuid=uuid)
     how: dict[str, Any] = {"street": street, "by": request.viewer}
     now, listed = timezone.now(), street.removed_at is None
@@ -155,7 +155,7 @@ def show_connected_street(request: Request, uuid: UUID) -> HttpResponse:
 
 @declare_page_access(verb=VIEW_PERMISSION, or_verb=ADMIN_PERMISSION, post=True)
 def show_history_alarm(request: Request, uuid: UUID) -> HttpResponse:
-    """Show an alarm about a sub-district's history, with the form to acknowledge it."""
+    """Show an alarm that a sub-district's register history was altered, with the form to acknowledge it."""
     by = request.viewer
     alarm = gate.get_visible_or_404(Alarm.objects.select_related("street"), by, "read", uuid=uuid)
     acknowledge = Action(

@@ -75,7 +75,7 @@ def serve_street_status(given: Mapping[str, Any], now: datetime) -> ApiResult:  
     ),
 )
 def serve_register_history(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
-    """Return the register's head and every daily check code (about 16 KB a year), since any may have changed."""
+    """Return the register's latest hash and all daily check codes (about 16 KB a year), as any may change."""
     days = [
         {"day": day.isoformat(), "code": code} for day, code in Day.objects.order_by("date").values_list("date", "code")
     ]
@@ -113,7 +113,7 @@ def serve_case_figures(given: Mapping[str, Any], now: datetime) -> ApiResult:
     ),
 )
 def serve_distance_indicators(given: Mapping[str, Any], now: datetime) -> ApiResult:
-    """Return the "four distances" indicators of the whole sub-district, never of one community."""
+    """Return the indicators of closeness to residents for the whole sub-district, never for one community."""
     return ApiResult(counting.collect_distance_indicators(_parse_month_parameter(given, "month", now).first, now))
 
 
@@ -128,7 +128,7 @@ def _serialize_offer(offer: Offer) -> dict[str, Any]:
     schema=api_schemas.METHODS,
 )
 def serve_method_cards(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
-    """Return the sub-district's public method card files and the state of each card offered by the district."""
+    """Return the sub-district's public working-method cards and the state of each one the district offered."""
     own = working_methods.list_published_methods().filter(home="").order_by("-pk")[:MAX_CARDS]
     return ApiResult(
         {
@@ -146,7 +146,7 @@ def serve_method_cards(given: Mapping[str, Any], now: datetime) -> ApiResult:  #
     body=api_schemas.SENT_CARD,
 )
 def receive_method_card(given: Mapping[str, Any], now: datetime) -> ApiResult:
-    """Accept a method card offered by the district; sending the same revision again changes nothing."""
+    """Receive a working-method card offered by the district; the same revision again changes nothing."""
     try:
         file = conform_to_schema(given["body"], api_schemas.SENT_CARD)["file"]
         return ApiResult(_serialize_offer(offers.store_card_offer(file=file, now=now)))

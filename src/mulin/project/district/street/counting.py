@@ -116,7 +116,7 @@ def _build_value_histogram(one: indicator_definitions.IndicatorDefinition, span:
 
 
 def collect_distance_indicators(wanted: date, now: datetime) -> dict[str, Any]:
-    """Return the sub-district's stored "four distances" indicators for the last month not after `wanted`."""
+    """Return the stored indicators of closeness to residents for the latest month up to the one requested."""
     month = compute.find_latest_stored_month(min(shift_month(wanted, 1), to_local_date(now)))
     if month is None:
         return {"month": None, "figures": []}

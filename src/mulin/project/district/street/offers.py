@@ -23,13 +23,13 @@ MAX_WAITING_OFFERS = 50
 
 
 def _find_local_method_card(card: object, revision: int) -> Method | None:
-    """Return the local method card if it originated here or this revision has already been imported."""
+    """Return the local working-method card if it originated here or this revision is already imported."""
     found = Method.objects.select_related("thread").filter(uuid=str(card)).first()
     return found if found and (not found.home or found.revision >= revision) else None
 
 
 def store_card_offer(*, file: str, now: datetime) -> Offer:
-    """Store an offered method card; a newer revision replaces the offer, whatever was decided on the older one."""
+    """Store an offered working-method card; a newer revision replaces the offer, even a decided one."""
     sent = working_method_file.parse_method_file(file.encode())[0]
     with transaction.atomic():
         lock_district()
@@ -46,7 +46,7 @@ def store_card_offer(*, file: str, now: datetime) -> Offer:
 
 
 def accept_card_offer(*, offer: Offer, based_on: int, place: Place, by: Viewer, now: datetime) -> Method:
-    """Import an offered method card with its origin; `based_on` is the revision that the user saw."""
+    """Import an offered working-method card with its origin; `based_on` is the revision that the user saw."""
     with transaction.atomic():
         offer = lock_row_or_404(Offer, pk=offer.pk)
         gate.require_permission(by, PUBLISH_PERMISSION, offer)
@@ -60,6 +60,6 @@ def accept_card_offer(*, offer: Offer, based_on: int, place: Place, by: Viewer, 
 
 
 def decline_card_offer(*, offer: Offer, by: Viewer) -> None:
-    """Remove an offered method card from the task list; it can still be imported later."""
+    """Remove an offered working-method card from the task list; it can still be imported later."""
     gate.require_permission(by, PUBLISH_PERMISSION, offer)
     Offer.objects.filter(pk=offer.pk, state=OfferState.WAITING).update(state=OfferState.DECLINED)
