@@ -111,7 +111,7 @@ def show_archive_class(request: Request, name: str) -> HttpResponse:
     due = retention.list_expired_rows(kept, now=now)
     count = retention.count_expired_rows(due)
 
-    def propose_disposal(form: DisposalReasonForm) -> str:
+    def propose_archive_disposal(form: DisposalReasonForm) -> str:
         row = archive_disposal.create_disposal_list(
             kept=kept, reason=form.cleaned_data["reason"], by=request.viewer, now=now
         )
@@ -138,7 +138,7 @@ def show_archive_class(request: Request, name: str) -> HttpResponse:
     )
     action = Action(
         _("提请销毁"),
-        propose_disposal,
+        propose_archive_disposal,
         DisposalReasonForm,
         offered=count > 0,
         note=_("要另一位同事批准才销毁。") + rest,

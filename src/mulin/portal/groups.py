@@ -192,7 +192,7 @@ def show_organisation(request: Request, group: UUID) -> HttpResponse:
     if file := export_matters_if_requested(request, f"{row.name}手上的事", running):
         return file
 
-    def build_context() -> dict[str, object]:
+    def build_organisation_page_context() -> dict[str, object]:
         shown = Paginator(running, PAGE_SIZE).get_page(request.GET.get("page"))
         sign_ins = gate.filter_visible(Login.objects.filter(group=row, kind=Login.Kind.UNIT), viewer, "list")
         return {
@@ -214,7 +214,7 @@ def show_organisation(request: Request, group: UUID) -> HttpResponse:
         button=_("保存"),
         icon="pencil-line",
     )
-    subject = {**vars(build_group_subject(row)), "context": build_context}
+    subject = {**vars(build_group_subject(row)), "context": build_organisation_page_context}
     record = Record(**subject, template="portal/group.html", default_post="edit", dated=row)
     works = row.answers and viewer.can_somewhere("voice.read")
     every = Link(_("查看全部事项"), reverse("voice:desk", query={"unit": row.uuid}), "layout-list")

@@ -124,7 +124,7 @@ def build_staff_menu(viewer: Viewer, path: str) -> StaffMenu:
     in_sidebar = _find_current_entry((entry for entry in shown if entry.group in HEADINGS), path)
     in_bar = _find_current_entry((entry for entry in shown if entry.group == MenuGroup.BOTTOM_BAR), path)
 
-    def collect_items(group: MenuGroup, current: str) -> tuple[MenuItem, ...]:
+    def collect_menu_items(group: MenuGroup, current: str) -> tuple[MenuItem, ...]:
         return tuple(
             MenuItem(one, reverse_or_empty(one.url_name) + one.query, one.url_name == current)
             for one in shown
@@ -133,10 +133,12 @@ def build_staff_menu(viewer: Viewer, path: str) -> StaffMenu:
 
     sections: list[MenuSection] = []
     for group, (title, icon) in HEADINGS.items():
-        if items := collect_items(group, in_sidebar):
+        if items := collect_menu_items(group, in_sidebar):
             is_open = not sections or any(item.here for item in items)
             sections.append(MenuSection(group, title, icon, items, is_open or (group, in_sidebar) == OPEN_ON_TODO))
-    return StaffMenu(tuple(sections), collect_items(MenuGroup.TOP_BAR, ""), collect_items(MenuGroup.BOTTOM_BAR, in_bar))
+    return StaffMenu(
+        tuple(sections), collect_menu_items(MenuGroup.TOP_BAR, ""), collect_menu_items(MenuGroup.BOTTOM_BAR, in_bar)
+    )
 
 
 def list_menu_shortcuts(viewer: Viewer) -> list[MenuItem]:

@@ -90,7 +90,7 @@ def list_group_offices(request: Request, group: UUID) -> HttpResponse:
     )
     gate.require_permission(viewer, "edit", row)
 
-    def record_office(form: OfficeForm) -> None:
+    def record_term_of_office(form: OfficeForm) -> None:
         data = form.cleaned_data
         person = None if data["outsider"] else resolve_person_field(form, "who", viewer)
         term = {name: data[name] for name in ("title", "starts_on", "ends_on")}
@@ -103,7 +103,7 @@ def list_group_offices(request: Request, group: UUID) -> HttpResponse:
 
     action = Action(
         _("登记任职"),
-        record_office,
+        record_term_of_office,
         partial(OfficeForm, initial={"starts_on": today}),
         offered=row.ended_on is None,
         note=_("任职不带登录和权限，那些在账号里另外给。"),

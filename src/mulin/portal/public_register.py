@@ -54,7 +54,7 @@ class CheckCodeForm(forms.Form):
 def show_public_register(request: Request) -> HttpResponse:
     """Show the register's entries, newest first, without the text of private reports."""
 
-    def render_entries() -> SafeString:
+    def render_register_entries() -> SafeString:
         shown = queries.RegisterPaginator(PAGE_SIZE).get_page(request.GET.get("page"))
         rows = list(shown)
         lines = parse_entry_rows(rows)
@@ -71,7 +71,7 @@ def show_public_register(request: Request) -> HttpResponse:
         return render_to_string("portal/register_lines.html", {"request": request, "page": shown, "table": table})
 
     context = {
-        "lines": get_cached_fragment(f"register?{request.GET.urlencode()}", render_entries),
+        "lines": get_cached_fragment(f"register?{request.GET.urlencode()}", render_register_entries),
         "day": queries.find_latest_sealed_day(),
         "form": CheckCodeForm(),
     }

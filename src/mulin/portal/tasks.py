@@ -133,11 +133,11 @@ def list_viewer_tasks(request: Request) -> HttpResponse:
     items, staff = list_task_items(viewer, now), bool(viewer.grants)
     grids = GridListing(request, "people.read", "task__place")
 
-    def add_details(shown: list[TaskItem]) -> list[TaskItem]:
+    def add_details_to_shown_tasks(shown: list[TaskItem]) -> list[TaskItem]:
         add_task_details(shown, viewer, now, named=shown)
         return shown
 
-    def build_task_cell(item: TaskItem) -> Cell:
+    def build_task_link_cell(item: TaskItem) -> Cell:
         return Cell(item.label, href=item.task.url, tags=((_("紧急"), "urgent"),) if item.task.kind.urgent else ())
 
     tabs = {"?view=mine": _("我的")} if staff else {}
@@ -146,14 +146,14 @@ def list_viewer_tasks(request: Request) -> HttpResponse:
         title=_("待办明细"),
         parent=Link(_("待办"), reverse("desk")),
         rows=items,
-        prepare=add_details,
+        prepare=add_details_to_shown_tasks,
         views=[
             ListTab(label, href, len(filter_tasks_by_view(items, href.partition("=")[2])))
             for href, label in tabs.items()
         ],
         filters=[*_build_filters(request, items), grids.build_filter()],
         columns=[
-            Column(_("待办"), build_task_cell),
+            Column(_("待办"), build_task_link_cell),
             Column(_("对象 / 地点"), lambda item: Cell(item.whom, note=item.where) if item.whom else item.where),
             Column(_("社区"), "community", sort="community_path", shown=has_several_communities(viewer)),
             grids.build_column(),

@@ -41,12 +41,12 @@ State, ResolutionState = Meeting.State, Resolution.State
 def _build_managed_rows_query(model: type[Any], *conditions: Q | Exists) -> Callable[[Viewer, datetime], QuerySet[Any]]:
     """Return a task query for the rows that meet the conditions in places where the viewer runs meetings."""
 
-    def list_managed_rows(viewer: Viewer, _now: datetime) -> QuerySet[Any]:
+    def list_rows_in_organiser_scope(viewer: Viewer, _now: datetime) -> QuerySet[Any]:
         return gate.filter_visible(
             model.objects.filter(viewer.build_scope_filter(MANAGE_PERMISSION), *conditions), viewer, "list"
         )
 
-    return list_managed_rows
+    return list_rows_in_organiser_scope
 
 
 def _build_url_function(name: str, action: str = "") -> Callable[[str], str]:

@@ -28,14 +28,14 @@ from mulin.core.records.writing import RegisterWriter, load_thread_entries
 
 
 def _list_correctable_dates(row: Resolution) -> Iterator[CorrectableDate]:
-    def derive_posting_end(hung: datetime) -> dict[str, str]:
+    def derive_posting_period_end(hung: datetime) -> dict[str, str]:
         meeting, _room = room.compute_meeting_and_room(load_thread_entries(row.meeting.thread))
         procedure = vote_counts.get_meeting_procedure(meeting)
         require_no_blocking_violations(list_action_violations(procedure, meeting, "post_resolution", hung))
         return {"until": compute_posting_period_end(procedure, hung).isoformat()}
 
     for day in list_entry_dates(load_thread_entries(row.thread), {"resolution_posted": ("posted_at", _("张贴时间"))}):
-        yield replace(day, derive=derive_posting_end)
+        yield replace(day, derive=derive_posting_period_end)
 
 
 def _postpone_duties_after_correction(row: Resolution, _was: Mapping[str, Any], writer: RegisterWriter) -> None:

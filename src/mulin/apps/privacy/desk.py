@@ -131,7 +131,7 @@ def fill_compliance_sheet(request: Request, kind: str) -> HttpResponse:
         initial = {"subject": returned.subject, "year": returned.year, "staff": returned.staff.split()}
         initial |= json.loads(returned.answers)
 
-    def save_sheet(form: ComplianceSheetForm) -> str:
+    def save_compliance_sheet(form: ComplianceSheetForm) -> str:
         data = dict(form.cleaned_data)
         answers = {name: data.pop(name) for name in rules.QUESTIONS[kind]}
         row = actions.create_compliance_sheet(kind=kind, answers=answers, by=request.viewer, now=timezone.now(), **data)
@@ -149,7 +149,7 @@ def fill_compliance_sheet(request: Request, kind: str) -> HttpResponse:
     )
     action = Action(
         SheetKind(kind).label,
-        save_sheet,
+        save_compliance_sheet,
         partial(ComplianceSheetForm, kind=kind, today=today, initial=initial),
         note=_("提交后不能修改，由另一位同事审批。表单不公开。"),
         success=_("已提交审核。"),

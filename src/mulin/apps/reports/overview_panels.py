@@ -92,12 +92,12 @@ class OverviewPanels:
         days = (to_local_date(self.now) - to_local_date(since)).days
         return ngettext("最长 %(n)s 天", "最长 %(n)s 天", days) % {"n": days} if days else _("不到 1 天")
 
-    def _build_state_figure(self, state: str, group: str = TOTAL, label: str = "") -> LinkedFigure:
+    def _build_matter_count_for_state(self, state: str, group: str = TOTAL, label: str = "") -> LinkedFigure:
         n = self.found.counts[state, group]
         style = "late" if n and state == "late" else ""
         return LinkedFigure(label or STATE_NAMES[state], n, self.links.build_state_url(state, group), style=style)
 
-    def _build_rates(self, group: str) -> list[LinkedFigure]:
+    def _build_completion_and_solved_rates(self, group: str) -> list[LinkedFigure]:
         kept, solved = self.found.get_completion_rate(group), self.found.get_solved_rate(group)
         due, judged = (self.links.build_figure_url(name, self.found.period, group) for name in ("due", "judged"))
         return [
@@ -117,11 +117,13 @@ class OverviewPanels:
         found = self.found
         month = _("本月 %(n)s") % {"n": found.list_monthly_counts("opened")[-1]} if found.period != self.month else ""
         opened = self.links.build_figure_url("opened", found.period)
-        kept, solved = self._build_rates(TOTAL)
+        kept, solved = self._build_completion_and_solved_rates(TOTAL)
         return [
             LinkedFigure(_("受理事项"), found.sum_period("opened"), opened, note=month),
-            self._build_state_figure("running")._replace(note=_("本周到期 %(n)s") % {"n": found.counts["week", TOTAL]}),
-            self._build_state_figure("late")._replace(note=self._describe_longest_delay(found.late_units)),
+            self._build_matter_count_for_state("running")._replace(
+                note=_("本周到期 %(n)s") % {"n": found.counts["week", TOTAL]}
+            ),
+            self._build_matter_count_for_state("late")._replace(note=self._describe_longest_delay(found.late_units)),
             kept._replace(note=_("单位报告 %(good)s/%(n)s") % vars(found.get_completion_rate())),
             solved._replace(note=_("居民确认 %(good)s/%(n)s") % vars(found.get_solved_rate())),
         ]
@@ -144,9 +146,9 @@ class OverviewPanels:
         opened = self.found.list_monthly_counts("opened", group)
         numbers = [
             LinkedFigure(self.heads[0], opened[-1], self.links.build_figure_url("opened", self.month, group)),
-            self._build_state_figure("running", group, self.heads[1]),
-            self._build_state_figure("late", group, self.heads[2]),
-            *self._build_rates(group),
+            self._build_matter_count_for_state("running", group, self.heads[1]),
+            self._build_matter_count_for_state("late", group, self.heads[2]),
+            *self._build_completion_and_solved_rates(group),
         ]
         sparkline = render_sparkline(name, opened, says=", ".join(map(str, opened)))
         return GroupRow(name, href, sparkline, numbers)
@@ -177,7 +179,7 @@ class OverviewPanels:
         states = [state for state in PENDING if meets or state != "meeting"]
         return [
             LinkedFigure(WAITING, self.found.counts["waiting", TOTAL], pile),
-            *map(self._build_state_figure, states),
+            *map(self._build_matter_count_for_state, states),
         ]
 
     def build_channel_counts(self) -> list[LinkedFigure]:

@@ -73,7 +73,7 @@ def build_brief_context(brief: Brief, *, now: datetime) -> dict[str, Any]:
     found = brief_queries.compute_brief_evidence(brief, now=now)
     published = brief.state != Brief.State.DRAFT
 
-    def build_rows_url(what: str, **narrow: str | int) -> str:
+    def build_drill_down_url(what: str, **narrow: str | int) -> str:
         to = reverse("reports:brief_rows", args=[brief.thread.number, what])
         return f"{to}?{urlencode(narrow)}" if published else ""
 
@@ -86,16 +86,16 @@ def build_brief_context(brief: Brief, *, now: datetime) -> dict[str, Any]:
         "matters": [(row, get_public_status(row.phase, row.outcome)) for row in found.matters],
         "sentences": build_brief_sentences(brief, found),
         "places": render_bar_list(
-            ((name, n, build_rows_url("matters", place=path)) for path, name, n in found.places),
+            ((name, n, build_drill_down_url("matters", place=path)) for path, name, n in found.places),
             lambda n: npgettext("数字后面", "件", "件", n),
         ),
         "categories": render_bar_list(
-            ((name, n, build_rows_url("matters", category=code)) for code, name, n in found.categories),
+            ((name, n, build_drill_down_url("matters", category=code)) for code, name, n in found.categories),
             lambda n: npgettext("数字后面", "件", "件", n),
         ),
         "months": render_bar_list(
             (
-                (format_month_name(month.number), n, build_rows_url("voices", month=month.number))
+                (format_month_name(month.number), n, build_drill_down_url("voices", month=month.number))
                 for month, n in found.months
             ),
             lambda n: npgettext("数字后面", "次", "次", n),

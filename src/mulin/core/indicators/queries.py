@@ -174,34 +174,38 @@ class IndicatorHistory:
             return self.find_current_count(one, shift_month(self.month, -YEAR))
         return next((it for it in reversed(self.counts[one.key].values()) if it is not now), None)
 
-    def _find_nearest_population(self, month: date) -> IndicatorCount | None:
+    def _find_population_nearest_month(self, month: date) -> IndicatorCount | None:
         counts = self.counts[RESIDENTS]
         return counts[min(counts, key=lambda at: abs(at - month))] if counts else None
 
     def has_boundary_changed(self, place: str, one: IndicatorCount, other: IndicatorCount) -> bool:
         """Return whether a place's population changed so much that two counts cannot be compared."""
-        sizes = sorted(living[place].n for it in (one, other) if (living := self._find_nearest_population(it.month)))
+        sizes = sorted(
+            living[place].n for it in (one, other) if (living := self._find_population_nearest_month(it.month))
+        )
         return bool(sizes) and (sizes[1] - sizes[0]) * BOUNDARY_CHANGE_DIVISOR > sizes[1]
 
     def compute_suppressed_places(self, one: IndicatorDefinition, count: IndicatorCount) -> set[str]:
         """Return the places whose values are hidden: those under ten people, and others that would reveal them."""
-        top, living = self.top.path, self._find_nearest_population(count.month)
+        top, living = self.top.path, self._find_population_nearest_month(count.month)
 
-        def compute_smallest_group(good: int, n: int) -> int:
+        def count_smallest_respondent_group(good: int, n: int) -> int:
             # Of a survey neither those who said yes nor the others may be few.
             return min(part for part in (good, n - good) if part) if n and one.shape is Aggregation.ASKED else n
 
-        def compute_group_sizes(places: Iterable[str], beside: Iterable[str] = ()) -> dict[str, int]:
+        def count_smallest_group_per_place(places: Iterable[str], beside: Iterable[str] = ()) -> dict[str, int]:
             """Return the size of each place's smallest counted group of people; key "" is the rest of the total."""
             cells = {place: count[place] for place in places}
             named = [*cells.values(), *(count[place] for place in beside)]
-            rest = compute_smallest_group(
+            rest = count_smallest_respondent_group(
                 count[top].good - sum(it.good for it in named), count[top].n - sum(it.n for it in named)
             )
-            return {place: compute_smallest_group(it.good, it.n) for place, it in cells.items()} | {"": rest}
+            return {place: count_smallest_respondent_group(it.good, it.n) for place, it in cells.items()} | {"": rest}
 
         found = {
-            place for place, it in count.cells.items() if 0 < compute_smallest_group(it.good, it.n) < MIN_SAMPLE_SIZE
+            place
+            for place, it in count.cells.items()
+            if 0 < count_smallest_respondent_group(it.good, it.n) < MIN_SAMPLE_SIZE
         }
         found |= {
             place for place in (top, *self._estates) if living and living[place].n < MIN_SAMPLE_SIZE and count[place].n
@@ -212,16 +216,16 @@ class IndicatorHistory:
             villages = [place for place, kinds in self._estates.items() if VILLAGE in kinds]
             found |= _find_complementary_suppressions({place: count[place].n for place in villages}, found)
             found |= _find_complementary_suppressions(
-                compute_group_sizes((it for it in self._estates if it not in villages), villages), found
+                count_smallest_group_per_place((it for it in self._estates if it not in villages), villages), found
             )
-        found |= _find_complementary_suppressions(compute_group_sizes(self._estates), found - {""})
+        found |= _find_complementary_suppressions(count_smallest_group_per_place(self._estates), found - {""})
         for estate in Estate.values:
             inside = [place for place, kinds in self._estates.items() if kinds == {estate} and place not in found]
             touching = [place for place, kinds in self._estates.items() if estate in kinds]
             rests = [abs(count[estate].n - sum(count[place].n for place in some)) for some in (inside, touching)]
             found |= {estate} if any(0 < rest < MIN_SAMPLE_SIZE for rest in rests) else set()
         for places in (ESTATES, [NEWCOMERS], [LANDLESS]):
-            found |= _find_complementary_suppressions(compute_group_sizes(places), found - {""})
+            found |= _find_complementary_suppressions(count_smallest_group_per_place(places), found - {""})
         return found - {""}
 
     def list_monthly_counts(self, one: IndicatorDefinition, place: str) -> list[tuple[IndicatorCount, bool]]:

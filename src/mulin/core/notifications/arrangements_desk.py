@@ -63,12 +63,14 @@ def warn_of_broken_arrangements(request: Request, rows: Iterable[Model]) -> None
 def add_dependency_check(request: Request, action: Action, *rows: Model) -> Action:
     """Wrap an action so that its page lists the appointments that depend on its rows, rechecked afterwards."""
 
-    def run_and_recheck(form: Any) -> object:
+    def run_and_recheck_appointments(form: Any) -> object:
         result = action.run(form)
         warn_of_broken_arrangements(request, rows)
         return result
 
-    return replace(action, run=run_and_recheck, dependents=cache(lambda: build_dependent_rows(request.viewer, rows)))
+    return replace(
+        action, run=run_and_recheck_appointments, dependents=cache(lambda: build_dependent_rows(request.viewer, rows))
+    )
 
 
 @declare_page_access(signed_in=True, post=True)
@@ -78,7 +80,7 @@ def show_setback(request: Request, uuid: UUID) -> HttpResponse:
     row = gate.get_visible_or_404(Setback.objects.all(), viewer, "read", uuid=uuid)
     sent = Notification.objects.filter(about=arrangement_checks.format_setback_reference(row.key), at__gte=row.since)
 
-    def mark_handled(_form: object) -> str:
+    def mark_obstacle_handled(_form: object) -> str:
         arrangement_checks.mark_setback_handled(setback=row, by=viewer, now=now)
         return reverse("desk")
 
@@ -101,7 +103,7 @@ def show_setback(request: Request, uuid: UUID) -> HttpResponse:
     )
     handled = Action(
         _("标为已处理"),
-        mark_handled,
+        mark_obstacle_handled,
         offered=row.handled_at is None,
         note=_("只从待办里移除，不改动安排，也不另发通知。原因变了会再提醒。"),
         icon="check",

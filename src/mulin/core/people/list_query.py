@@ -90,7 +90,7 @@ class ResidentQuery:
         text = self.request.GET.get("q", "").strip()
         return (self._filter_by_search_text(result.uncounted, text) if text else result.uncounted).count()
 
-    def _describe_condition(self, condition: Condition) -> tuple[Text, str]:
+    def _describe_filter_condition(self, condition: Condition) -> tuple[Text, str]:
         """Return a filter condition's label and value text; the text is empty if the viewer cannot use it."""
         fact = self._facts.get(condition.key)
         try:
@@ -105,23 +105,23 @@ class ResidentQuery:
         nested = (Condition.from_text(text).key for text in self.request.GET.getlist(ALSO))
         return facts.get_facts([*BEFORE_DAY, *AFTER_DAY, *self.request.GET, *nested])
 
-    def _build_filter(self, key: str, offered: Iterable[str] = ()) -> ChoiceFilter:
+    def _build_choice_filter(self, key: str, offered: Iterable[str] = ()) -> ChoiceFilter:
         """Build a checkbox filter with the offered values and any other valid values in the URL."""
         values = dict.fromkeys([*offered, *self.request.GET.getlist(key)])
-        words = {value: self._describe_condition(Condition(key, (value,)))[1] for value in values}
-        label = self._describe_condition(Condition(key, ()))[0]
+        words = {value: self._describe_filter_condition(Condition(key, (value,)))[1] for value in values}
+        label = self._describe_filter_condition(Condition(key, ()))[0]
         return ChoiceFilter(
             key, label, [(value, text) for value, text in words.items() if text], apply=_leave_rows_unfiltered
         )
 
-    def _build_standard_filter(self, key: str) -> ChoiceFilter:
+    def _build_filter_with_default_choices(self, key: str) -> ChoiceFilter:
         criterion = self._facts[key].criterion
         offered = (
             self.reading.load_once(load_visible_mark_kinds) if key == MARK else criterion.offered if criterion else ()
         )
-        return self._build_filter(key, offered)
+        return self._build_choice_filter(key, offered)
 
-    def _build_all_marks_filter(self) -> ChoiceFilter:
+    def _build_and_also_filter(self) -> ChoiceFilter:
         """Build the "and also" (并且) filter, where a resident needs every ticked tag; elsewhere one suffices."""
         ticked = set(self.request.GET.getlist(MARK)) - {""}
         marks = [
@@ -130,7 +130,7 @@ class ResidentQuery:
             if ticked and code not in ticked
         ]
         texts = dict.fromkeys([*marks, *self.request.GET.getlist(ALSO)])
-        described = {text: self._describe_condition(Condition.from_text(text)) for text in texts}
+        described = {text: self._describe_filter_condition(Condition.from_text(text)) for text in texts}
         choices = [
             (text, words if text.startswith(f"{MARK}:") else f"{label} {words}")
             for text, (label, words) in described.items()
@@ -152,9 +152,9 @@ class ResidentQuery:
         choices = [(one.path, f"{one.parent} {one.title}" if apart and one.parent else one.title) for one in buildings]
         return ChoiceFilter("building", _("楼栋"), choices, apply=_leave_rows_unfiltered)
 
-    def _describe_age_and_date(self, values: dict[str, Any]) -> str:
+    def _describe_age_filter(self, values: dict[str, Any]) -> str:
         ends = values[AGE_FROM], values[AGE_TO]
-        words = [] if ends == (None, None) else [self._describe_condition(Condition.between("age", *ends))[1]]
+        words = [] if ends == (None, None) else [self._describe_filter_condition(Condition.between("age", *ends))[1]]
         words += [_("算到 %(day)s") % {"day": values[DAY]}] if values[DAY] else []
         return _("、").join(words)
 
@@ -162,19 +162,19 @@ class ResidentQuery:
     def filters(self) -> list[Filter]:
         """The list's filters, plus one for each other resident attribute in the URL (as in a count's link)."""
         grid = self.grids.build_filter()
-        standard = [self._build_standard_filter(key) for key in AFTER_DAY]
-        standard.insert(AFTER_DAY.index(MARK) + 1, self._build_all_marks_filter())
+        standard = [self._build_filter_with_default_choices(key) for key in AFTER_DAY]
+        standard.insert(AFTER_DAY.index(MARK) + 1, self._build_and_also_filter())
         found: list[Filter] = [
             SearchFilter(_("姓名、首字母、门牌、电话或卡号"), apply=self._filter_by_search_text),
             *(replace(one, apply=_leave_rows_unfiltered) for one in build_compound_filters(self.viewer, READ)),
             replace(grid, apply=_leave_rows_unfiltered, count=None) if self.selection.uncounted else grid,
             self._build_building_filter(),
-            *map(self._build_standard_filter, BEFORE_DAY),
-            FieldsFilter(_("指定年龄和日期"), _build_age_and_date_fields, self._describe_age_and_date),
+            *map(self._build_filter_with_default_choices, BEFORE_DAY),
+            FieldsFilter(_("指定年龄和日期"), _build_age_and_date_fields, self._describe_age_filter),
             *standard,
         ]
         taken = {name for one in found for name in one.build_fields()}
-        found += [self._build_filter(key) for key in self.request.GET if key in self._facts and key not in taken]
+        found += [self._build_choice_filter(key) for key in self.request.GET if key in self._facts and key not in taken]
         if self.selection.uncounted:
             found.append(ChoiceFilter(UNCOUNTED, _("只看"), [("1", _("算不进去的人"))], apply=_leave_rows_unfiltered))
         return found

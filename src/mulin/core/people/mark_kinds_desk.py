@@ -72,13 +72,13 @@ def list_mark_kinds(request: Request) -> HttpResponse:
         href = "" if kind.is_shipped else reverse("people:mark_kind", args=[kind.uuid])
         return Cell(kind.title, href, places.get(kind.place_path) or _("系统自带"))
 
-    def propose_kind_from_form(form: MarkKindProposalForm) -> str:
+    def propose_mark_kind_from_form(form: MarkKindProposalForm) -> str:
         kind = actions.propose_mark_kind(by=viewer, now=timezone.now(), **form.cleaned_data)
         return reverse("people:mark_kind", args=[kind.uuid])
 
     proposal = Action(
         _("新增自设标签"),
-        propose_kind_from_form,
+        propose_mark_kind_from_form,
         partial(MarkKindProposalForm, viewer=viewer),
         note=_("由另一位社区书记或街道办审核，通过后写进隐私说明。宗教信仰、疾病诊断、违法犯罪和信访情况不设标签。"),
         button=_("提交审核"),

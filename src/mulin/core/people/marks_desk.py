@@ -142,13 +142,13 @@ def show_marks_due_for_review(request: Request) -> HttpResponse:
     kinds = get_mark_kinds_by_code()
 
     # The list shows who has which mark, so each displayed page is written to the access log.
-    def log_mark_access(rows: list[Mark]) -> list[Mark]:
+    def log_resident_mark_access(rows: list[Mark]) -> list[Mark]:
         authorize_sensitive_read(
             (row.person for row in rows), field="marks", purpose=REVIEW_PURPOSE, viewer=viewer, now=now
         )
         return rows
 
-    def build_confirmation(rows: list[Mark]) -> Action:
+    def build_confirm_marks_action(rows: list[Mark]) -> Action:
         return Action(
             _("确认仍然属实"),
             lambda _form: actions.confirm_marks(marks=rows, by=viewer, now=now),
@@ -179,9 +179,9 @@ def show_marks_due_for_review(request: Request) -> HttpResponse:
             Column(_("电话"), lambda row: build_call_cell(row.person, viewer)),
         ],
         key="uuid",
-        bulk={"confirm": BulkAction(_("确认仍然属实"), build_confirmation)},
+        bulk={"confirm": BulkAction(_("确认仍然属实"), build_confirm_marks_action)},
         links=[Link(_("标签设置"), reverse("people:mark_kinds"), "wrench")],
-        prepare=log_mark_access,
+        prepare=log_resident_mark_access,
         export=None,
         empty=_("没有到期要核实的标签"),
     )

@@ -34,7 +34,7 @@ class CandidateIndex:
         if door := get_door_path(one.path):
             self._behind.setdefault(door, []).append(one)
             if door in self._unlisted:
-                self._index_unlisted_person(door, len(self._behind[door]) - 1)
+                self._index_person_absent_from_import(door, len(self._behind[door]) - 1)
 
     def list_at_door(self, door: str) -> Sequence[RegisteredPerson]:
         """Return the people at a door, in the order they were added."""
@@ -55,14 +55,14 @@ class CandidateIndex:
         if there and door not in self._unlisted:
             self._unlisted[door] = {}
             for position in range(len(there)):
-                self._index_unlisted_person(door, position)
+                self._index_person_absent_from_import(door, position)
         index = self._unlisted.get(door)
         if not index:
             return []
         positions = {position for likeness in _list_similarity_keys(said) for position in index.get(likeness, ())}
         return [there[position] for position in sorted(positions)]
 
-    def _index_unlisted_person(self, door: str, position: int) -> None:
+    def _index_person_absent_from_import(self, door: str, position: int) -> None:
         one = self._behind[door][position]
         if not self._listed.has_name(one):
             for likeness in _list_similarity_keys(one):

@@ -66,19 +66,19 @@ class MarkKind(models.Model):
     @property
     def title(self) -> str:
         """The name of this kind of resident tag in the user's language; custom names are not translated."""
-        return self._translate(self.name)
+        return self._translate_built_in_text(self.name)
 
     @property
     def purpose_text(self) -> str:
         """The purpose of this kind of resident tag, in the user's language."""
-        return self._translate(self.purpose)
+        return self._translate_built_in_text(self.purpose)
 
     @property
     def ground_text(self) -> str:
         """The legal ground for recording this kind of resident tag, in the user's language."""
-        return self._translate(self.ground)
+        return self._translate_built_in_text(self.ground)
 
-    def _translate(self, text: str) -> str:
+    def _translate_built_in_text(self, text: str) -> str:
         return gettext(text) if self.is_shipped else text
 
 

@@ -131,10 +131,10 @@ class _HoursParser:
         if self.daily and not adds:
             days = [day for day in days if day not in self.named] or days
         bare = not self.days and (self.bare or not self.before)
-        self._set_day_slots(days, slots, adds=adds)
+        self._set_time_slots_for_days(days, slots, adds=adds)
         self.bare = bare
 
-    def _set_day_slots(self, days: Iterable[int], slots: set[Slot], *, adds: bool = False) -> None:
+    def _set_time_slots_for_days(self, days: Iterable[int], slots: set[Slot], *, adds: bool = False) -> None:
         if self.bare and len(set(self.days)) > MOST_EXCEPTED:  # 9-17 周一至周五，节假日休息
             raise _UnparsableHours
         for day in days:
@@ -146,17 +146,17 @@ class _HoursParser:
         self.days, self.times, self.half, self.outside = [], [], "", 0
         self.afternoon = self.daily = self.bare = False
 
-    def _end_clause(self, mark: str) -> None:
+    def _end_opening_hours_clause(self, mark: str) -> None:
         """Handle the end of a clause or a bracket in the text of opening hours."""
         if self.but:  # 除周一
-            self._apply_closed_or_open("", closed=True)
+            self._set_days_closed_or_open("", closed=True)
         elif self.times and mark == ";":
             self.assign_times_to_days()
         elif self.days and self.bare and not (self.times or self.half or self.holiday):
-            self._apply_trailing_days()
+            self._limit_hours_to_days_named_after()
         self.outside = 0
 
-    def _apply_trailing_days(self) -> None:
+    def _limit_hours_to_days_named_after(self) -> None:
         """Limit hours that were given to all days to the days named after them: 8:00-17:00（周一至周五）."""
         slots = self.week[self.before[0]]
         if _has_overlapping_slots(slots):  # 9-17，10-16（周末）
@@ -164,22 +164,22 @@ class _HoursParser:
         self.named -= set(self.before)
         self.week = [set() if day in self.before else self.week[day] for day in range(7)]
         self.bare = False
-        self._set_day_slots([day for day in self.days if day not in self.shut], slots)
+        self._set_time_slots_for_days([day for day in self.days if day not in self.shut], slots)
 
     def finish_parsing(self) -> None:
         """Finish the last clause, and reject text that leaves days without hours or is never open."""
-        self._end_clause(";")
+        self._end_opening_hours_clause(";")
         if self.days or self.holiday or not any(self.week):
             raise _UnparsableHours
 
     def consume_token(self, kind: str, text: str) -> None:
         """Process one token of the opening hours."""
-        if kind == "pause" or (kind == "closed" and self._ends_with_break()):
+        if kind == "pause" or (kind == "closed" and self._is_last_time_slot_a_break()):
             self.pause = True
         elif kind in {"closed", "open"}:
-            self._apply_closed_or_open(text, closed=kind == "closed")
+            self._set_days_closed_or_open(text, closed=kind == "closed")
         elif kind in {"holiday", "but"}:
-            self._begin_holiday_or_exception(kind)
+            self._begin_holiday_or_except_clause(kind)
         elif kind in {"half", "next"}:
             self._set_part_of_day(text)
         elif kind in {"time", "whole"}:
@@ -187,25 +187,25 @@ class _HoursParser:
         elif kind in {"set", "day", "rest"}:
             self._consume_day_token(text)
         elif kind == "end":
-            self._end_clause(text)
+            self._end_opening_hours_clause(text)
         elif kind == "aside":
             self.outside = len(self.days)
-        self._check_slot(text)
+        self._validate_slot_and_cut_break(text)
         self.span = kind == "to" or (self.span and kind == "skip")
 
-    def _ends_with_break(self) -> bool:
+    def _is_last_time_slot_a_break(self) -> bool:
         """Return whether the last slot lies within the one before, as in 8:30-17:00（12:00-13:30休息）."""
         last = self.times[-4:]
         return len(last) == 4 and not len(self.times) % 2 and last[0] < last[2] < last[3] < last[1]
 
-    def _check_slot(self, word: str) -> None:
+    def _validate_slot_and_cut_break(self, word: str) -> None:
         """Reject a comma inside a time range, and cut a break (such as lunch) out of the range before it."""
         if "," in word and len(self.times) % 2:  # 8、10点 are two times
             raise _UnparsableHours
-        if self.pause and self._ends_with_break():
+        if self.pause and self._is_last_time_slot_a_break():
             self.times[-4:], self.pause = sorted(self.times[-4:]), False
 
-    def _begin_holiday_or_exception(self, kind: str) -> None:
+    def _begin_holiday_or_except_clause(self, kind: str) -> None:
         if self.times:
             self.assign_times_to_days()
         self.holiday |= kind == "holiday"
@@ -219,7 +219,7 @@ class _HoursParser:
         self.half = _MEALS.get(text, text)
         self.afternoon |= self.half[0] in "下傍晚夜"
 
-    def _apply_closed_or_open(self, text: str, *, closed: bool) -> None:
+    def _set_days_closed_or_open(self, text: str, *, closed: bool) -> None:
         if self.times:
             self.assign_times_to_days()
         waiting, daily = self.days[: self.outside], self.daily  # 周一至周五（周三除外）9-17
@@ -235,7 +235,7 @@ class _HoursParser:
         if self.days and self.half:
             self._close_half_day()
         elif self.days:
-            self._set_day_slots(self.days, set())
+            self._set_time_slots_for_days(self.days, set())
         self.days, self.but, self.daily, self.outside = waiting, False, daily and bool(waiting), 0
 
     def _close_half_day(self) -> None:
@@ -245,7 +245,7 @@ class _HoursParser:
         if more or self.half not in {"上午", "下午"} or not self.week[day] or any(end > NOON for _start, end in early):
             raise _UnparsableHours
         self.week[day] = early if self.half == "下午" else self.week[day] - early
-        self._set_day_slots([], set())
+        self._set_time_slots_for_days([], set())
 
     def _consume_day_token(self, text: str) -> None:
         if self.times:  # the next days begin without a mark between
@@ -271,13 +271,13 @@ class _HoursParser:
             raise _AmbiguousTime if self.half else _UnparsableHours
         has_half = bool(self.half) or text.endswith("m")
         if len(self.times) % 2:
-            self.times.append(self._resolve_slot_end(read, has_half=has_half))
+            self.times.append(self._resolve_closing_minute(read, has_half=has_half))
         else:
-            self.times.append(self._resolve_slot_start(read, has_half=has_half))
+            self.times.append(self._resolve_opening_minute(read, has_half=has_half))
             self.start, self.start_has_half = read, has_half
         self.half, self.next = "", False
 
-    def _resolve_slot_start(self, read: ParsedTime, *, has_half: bool) -> int:
+    def _resolve_opening_minute(self, read: ParsedTime, *, has_half: bool) -> int:
         minute = _to_minute_of_day(read)
         goes_back = bool(self.times) and minute < self.times[-1]
         if self.short_form or has_half or self.next:
@@ -288,7 +288,7 @@ class _HoursParser:
             raise _AmbiguousTime
         return minute
 
-    def _resolve_slot_end(self, read: ParsedTime, *, has_half: bool) -> int:
+    def _resolve_closing_minute(self, read: ParsedTime, *, has_half: bool) -> int:
         start, minute = self.times[-1], _to_minute_of_day(read)
         told = self.short_form or has_half or self.next
         if self.start_has_half and not told and 60 <= minute <= start and minute < NOON + 60:

@@ -137,7 +137,7 @@ def edit_working_calendar(request: Request) -> HttpResponse:
     asked = request.GET.get("year", "")
     shown = int(asked) if asked.isdecimal() and len(asked) == 4 else today.year
 
-    def save_days(form: CalendarDaysForm) -> str:
+    def save_calendar_days(form: CalendarDaysForm) -> str:
         data = form.cleaned_data
         with transaction.atomic():
             count = calendar.record_calendar_days(
@@ -153,7 +153,7 @@ def edit_working_calendar(request: Request) -> HttpResponse:
 
     enter = Action(
         _("录入放假安排"),
-        save_days,
+        save_calendar_days,
         partial(CalendarDaysForm, initial={"year": shown}),
         note=_(
             "国务院办公厅通知里的日子全国通用；本地另有假日的，可以加上，写明依据。办理时限只改以后起算的；借用的到期日落在不开门的日子，会顺延并通知本人。"

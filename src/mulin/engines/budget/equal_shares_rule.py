@@ -33,11 +33,11 @@ class _EqualSharesRun:
         self.level: list[list[str]] = []
         # The part of its cost that the voter who pays most must pay. It only rises, so an old one is a lower bound.
         self.parts = {key: Fraction(1, poll.ticks[key]) for key in poll.backers}
-        while self._buy_next_option():
+        while self._fund_next_budget_option():
             pass
         self.spent = sum(poll.costs[key] for key in self.chosen)
 
-    def _compute_price(self, key: str) -> tuple[int, int] | None:
+    def _compute_cost_share_of_backers(self, key: str) -> tuple[int, int] | None:
         """Return an option's cost left once its poorer voters have paid all they have, and how many share it."""
         due, payers = self.poll.costs[key] * self.scale, self.poll.ticks[key]
         purses, sizes = self.purses, self.poll.sizes
@@ -48,7 +48,7 @@ class _EqualSharesRun:
             payers -= sizes[group]
         return None
 
-    def _buy_next_option(self) -> bool:
+    def _fund_next_budget_option(self) -> bool:
         """Fund the budget option whose cost its voters share most evenly; False if none is affordable."""
         best: Fraction | None = None
         prices = {}
@@ -56,7 +56,7 @@ class _EqualSharesRun:
             # A stored part is a lower bound, so no later option can beat the best one and none needs pricing.
             if best is not None and self.parts[key] > best:
                 break
-            price = self._compute_price(key)
+            price = self._compute_cost_share_of_backers(key)
             if price is None:
                 del self.parts[key]
                 continue

@@ -63,7 +63,7 @@ class _Audit:
         self._check_hash_chain(row)
         self._check_references_and_approval(row)
         if row.first != self.first:
-            self._check_ceilings()
+            self._check_maximum_balances()
         self.first = row.first
         try:
             replay_row(self.accounts, row)
@@ -123,7 +123,7 @@ class _Audit:
             if account.room is not None and account.room < 0:
                 self.add_finding("floor", row.number, f"account={number} room={account.room}")
 
-    def _check_ceilings(self) -> None:
+    def _check_maximum_balances(self) -> None:
         """Check accounts' maximum balances after a command's last row, once any surplus went to the shared pool."""
         last = self.rows.get(self.number - 1)
         for number in () if last is None else (last.src, last.dst):
@@ -145,7 +145,7 @@ class _Audit:
 
     def check_final_balances(self, balances: Iterable[Account]) -> None:
         self.number += 1
-        self._check_ceilings()
+        self._check_maximum_balances()
         accounts = self.accounts.values()
         total = sum(account.posted for account in accounts)
         if total:

@@ -172,17 +172,17 @@ class LedgerDraft:
         self.keys[row.key] = row.number
         if row.reverses is not None:
             self.set_with_undo(self.reversed_by, row.reverses, row.number)
-            self._release_visit(self.rows[row.reverses])
+            self._allow_visit_to_earn_again(self.rows[row.reverses])
         if row.settles is not None:
             self.set_with_undo(self.settled_by, row.settles, row.number)
             if row.phase != "settled":
-                self._release_visit(self.rows[row.settles])
+                self._allow_visit_to_earn_again(self.rows[row.settles])
         if row.visit is not None:
             self.set_with_undo(self.visits, row.visit, VisitUsage(row.turn or 1, in_effect=True))
             service = CreditedService(row.number, row.served or "", row.began or 0, row.ended or 0, row.minutes, row.at)
             self.set_with_undo(self.services, row.helper, (*self.services.get(row.helper or "", ()), service))
 
-    def _release_visit(self, row: Row) -> None:
+    def _allow_visit_to_earn_again(self, row: Row) -> None:
         """Release the visit of a reversed, voided or expired row, so that the visit can earn again."""
         origin = row if row.settles is None else self.rows[row.settles]
         if origin.visit is None:

@@ -99,7 +99,7 @@ class ResidualNetwork:
         """Return the number of households a helper has."""
         return len(self.get_households_of(helper))
 
-    def _get_marginal_load_cost(self, helper: int) -> int | None:
+    def _get_extra_household_cost(self, helper: int) -> int | None:
         load = self.count_households_of(helper)
         return self.problem.load_cost[load] if load < int(self.problem.capacity[helper]) else None
 
@@ -108,7 +108,7 @@ class ResidualNetwork:
         kind, place = node
         price = int(self.price[kind][place])
         if kind == HELPER:
-            load = self._get_marginal_load_cost(place)
+            load = self._get_extra_household_cost(place)
             if load is not None:
                 yield GOAL, load - price, -1
             for household, edge in self.get_households_of(place).items():
@@ -175,7 +175,7 @@ class ResidualNetwork:
         return done, came
 
     @staticmethod
-    def _trace_path(origin: Node, came: dict[Node, tuple[Node, int]]) -> tuple[list[int], Node]:
+    def _trace_augmenting_path(origin: Node, came: dict[Node, tuple[Node, int]]) -> tuple[list[int], Node]:
         """Return the edges of the path from the sink back to the origin, and the node next to the sink."""
         node, edge = came[GOAL]
         beside, path = node, []
@@ -186,14 +186,14 @@ class ResidualNetwork:
 
     def _augment_along_path(self, path: list[int]) -> None:
         """Swap the paired and unpaired edges along an augmenting path."""
-        pairs = [edge for edge in path if self._is_pair(edge)]
+        pairs = [edge for edge in path if self._is_edge_currently_paired(edge)]
         others = [edge for edge in path if edge not in set(pairs)]
         for edge in pairs:
             self.remove_pair(edge)
         for edge in others:
             self.add_pair(edge)
 
-    def _is_pair(self, edge: int) -> bool:
+    def _is_edge_currently_paired(self, edge: int) -> bool:
         return self.get_helpers_of(int(self.problem.rows[edge])).get(int(self.problem.cols[edge])) == edge
 
     def assign_helper_to(self, household: int) -> list[int]:
@@ -211,7 +211,7 @@ class ResidualNetwork:
         for (kind, place), distance in done.items():
             if kind != SINK:
                 self.price[kind][place] += total - distance
-        path, (kind, place) = self._trace_path(origin, came)
+        path, (kind, place) = self._trace_augmenting_path(origin, came)
         if kind == HOUSEHOLD:
             self.unmet[place] += 1
         path.reverse()
@@ -227,7 +227,7 @@ class ResidualNetwork:
             Edges along the chain from the helper on, joined and parted in turn; None when nothing is saved.
 
         """
-        load = self._get_marginal_load_cost(helper)
+        load = self._get_extra_household_cost(helper)
         price = int(self.price[HELPER][helper])
         if load is None or load >= price:
             return None
@@ -240,7 +240,7 @@ class ResidualNetwork:
                 self.price[kind][place] -= max(0, total - distance)
         if total == wanted:
             return None
-        path, (kind, place) = self._trace_path(origin, came)
+        path, (kind, place) = self._trace_augmenting_path(origin, came)
         if kind == HOUSEHOLD:
             self.unmet[place] -= 1
         path.reverse()

@@ -176,9 +176,9 @@ class _CapacitatedProblem:
     def solve_for_sites(self, time_s: float) -> tuple[Ints, int]:
         """Solve the problem with HiGHS and return the sites to open and the solver's lower bound."""
         answer = scipy.optimize.milp(
-            self._build_objective(),
+            self._build_objective_coefficients(),
             constraints=self._build_constraints(),
-            bounds=scipy.optimize.Bounds(self._build_lower_bounds(), self._build_upper_bounds()),
+            bounds=scipy.optimize.Bounds(self._build_variable_lower_bounds(), self._build_variable_upper_bounds()),
             integrality=np.concatenate([np.zeros(self.cost.size), np.ones(len(self.capacity))]),
             options={"time_limit": time_s, "mip_rel_gap": 0.0},
         )
@@ -229,12 +229,12 @@ class _CapacitatedProblem:
         rows = scipy.sparse.csr_array(constraint.A)
         equal = constraint.lb == constraint.ub
         answer = scipy.optimize.linprog(
-            self._build_objective(),
+            self._build_objective_coefficients(),
             A_eq=rows[np.flatnonzero(equal)],
             b_eq=constraint.ub[equal],
             A_ub=rows[np.flatnonzero(~equal)],
             b_ub=constraint.ub[~equal],
-            bounds=np.stack([self._build_lower_bounds(), self._build_upper_bounds()], axis=1),
+            bounds=np.stack([self._build_variable_lower_bounds(), self._build_variable_upper_bounds()], axis=1),
             method="highs",
         )
         if answer.x is None:
@@ -259,15 +259,15 @@ class _CapacitatedProblem:
         total = int((self.demand * price).sum()) + int(worth[self.must].sum()) + int(free.sum())
         return -(-total // SCALE)
 
-    def _build_objective(self) -> NDArray[np.float64]:
+    def _build_objective_coefficients(self) -> NDArray[np.float64]:
         return np.concatenate([self.cost.ravel(), self.opening]).astype(float)
 
-    def _build_lower_bounds(self) -> NDArray[np.float64]:
+    def _build_variable_lower_bounds(self) -> NDArray[np.float64]:
         low = np.zeros(self.cost.size + len(self.capacity))
         low[self.cost.size + self.must] = 1
         return low
 
-    def _build_upper_bounds(self) -> NDArray[np.float64]:
+    def _build_variable_upper_bounds(self) -> NDArray[np.float64]:
         open_ = np.zeros(len(self.capacity))
         open_[self.may] = 1
         return np.concatenate([np.repeat(self.demand, len(self.capacity)), open_]).astype(float)

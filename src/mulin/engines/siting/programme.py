@@ -241,10 +241,10 @@ class _ProgrammeModel:
         priority = {room.code: room.priority for room in self.rooms}
         unmet = self.wanted - sum(count * priority[self.wishes[number].room] for (number, _), count in served.items())
         bound = int(np.ceil(self.wanted + dual_bound - 1e-6 * max(1.0, self.wanted)))
-        offered = self._size_open_rooms(served, {key for key, column in self.on.items() if x[column]})
+        offered = self._compute_open_room_areas(served, {key for key, column in self.on.items() if x[column]})
         return Programme(
             sites=tuple(site for site, column in self.open.items() if x[column]),
-            area=self._compute_built_areas(offered),
+            area=self._compute_floor_areas_to_build(offered),
             offered=offered,
             served=served,
             unmet=unmet,
@@ -252,7 +252,9 @@ class _ProgrammeModel:
             proven=bound >= unmet,
         )
 
-    def _size_open_rooms(self, served: Mapping[tuple[int, str], int], on: set[tuple[str, str, str]]) -> OfferedAreas:
+    def _compute_open_room_areas(
+        self, served: Mapping[tuple[int, str], int], on: set[tuple[str, str, str]]
+    ) -> OfferedAreas:
         """Return the area of every open room, as large as its users need and no larger."""
         guests: OfferedAreas = dict.fromkeys(on, 0)
         for (number, site), people in served.items():
@@ -268,7 +270,7 @@ class _ProgrammeModel:
                 offered[key] = max(kind.least_m2, -(-people * kind.dm2_per_person // 10))
         return offered
 
-    def _compute_built_areas(self, offered: OfferedAreas) -> dict[tuple[str, str], int]:
+    def _compute_floor_areas_to_build(self, offered: OfferedAreas) -> dict[tuple[str, str], int]:
         """Return the area to build for each group of rooms at each site: that of its fullest time slot."""
         share = {room.code: room.share for room in self.rooms}
         area: dict[tuple[str, str], int] = {}

@@ -69,7 +69,7 @@ class _PaperEvaluator:
             places.setdefault(name, []).append(index)
         self.twins = [found for found in places.values() if len(found) > 1 and rules.twice != Twice.BOTH]
 
-    def _apply_struck_and_write_ins(self, typed: str) -> str:
+    def _void_struck_and_add_write_ins(self, typed: str) -> str:
         """Return a ballot paper's vote on each line, with struck-off candidates voided and write-ins added."""
         printed, marks = iter(typed), ""
         for post, begin, end in self.spans:
@@ -87,7 +87,7 @@ class _PaperEvaluator:
             marks += (FOR if allowed else VOID) * new
         return marks
 
-    def _mark_spoiled_posts(self, marks: str, spoiled: set[str]) -> bool:
+    def _collect_posts_with_void_votes(self, marks: str, spoiled: set[str]) -> bool:
         """Add posts voided by too many votes or unclear marks to `spoiled`; return True if the whole paper is void."""
         for post, begin, end in self.spans:
             for happened, voids in (
@@ -103,9 +103,11 @@ class _PaperEvaluator:
     def evaluate_paper(self, reading: Reading) -> tuple[str, set[str]] | None:
         """Return a ballot paper's countable votes and the posts it is void for, or None if it is wholly void."""
         self.ballot.check(reading)
-        marks = self._apply_struck_and_write_ins(reading.marks) if self.written or self.ballot.struck else reading.marks
+        marks = (
+            self._void_struck_and_add_write_ins(reading.marks) if self.written or self.ballot.struck else reading.marks
+        )
         spoiled: set[str] = set()
-        if self._mark_spoiled_posts(marks, spoiled):
+        if self._collect_posts_with_void_votes(marks, spoiled):
             return None
         twice, before = self.rules.twice, frozenset(spoiled)
         for places in self.twins:

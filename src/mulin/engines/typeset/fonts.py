@@ -75,12 +75,12 @@ class FontBook:
         for face in self.handle.fonts():
             if face.style == "normal" and face.path is not None:
                 self._faces.setdefault(face.family, []).append((face.weight, face.path, face.index))
-        serif, sans = self._find_installed_family(SERIF), self._find_installed_family(SANS)
+        serif, sans = self._find_installed_font_family(SERIF), self._find_installed_font_family(SANS)
         if not (serif or sans):
             raise NoFont("这台机器上没有中文字体，印不了纸。请让管理员安装 Debian 软件包 fonts-noto-cjk，再试一次。")
         plain = [name for name in (serif, sans) if name]
         others = [name for name in FALLBACK_FAMILIES if name in self._faces]
-        mono = [name for name in (self._find_installed_family(MONO),) if name]
+        mono = [name for name in (self._find_installed_font_family(MONO),) if name]
         self.chains: dict[str, list[str]] = {
             "serif": plain + others,
             "sans": plain[::-1] + others,
@@ -96,7 +96,7 @@ class FontBook:
         """Return the font book of this machine's installed fonts, read once per process."""
         return FontBook()
 
-    def _find_installed_family(self, names: Sequence[str]) -> str | None:
+    def _find_installed_font_family(self, names: Sequence[str]) -> str | None:
         return next((name for name in names if name in self._faces), None)
 
     def files(self, chain: str, weight: int = 400) -> list[tuple[str, int]]:
@@ -128,10 +128,10 @@ class FontBook:
         for family in self._plain + self._others:
             if found.all():
                 break
-            found |= self._get_family_coverage(family)[points]
+            found |= self._get_font_family_glyph_coverage(family)[points]
         return found
 
-    def _get_family_coverage(self, family: str) -> npt.NDArray[np.bool_]:
+    def _get_font_family_glyph_coverage(self, family: str) -> npt.NDArray[np.bool_]:
         with self._lock:
             if family not in self._known:
                 faces = self._faces[family]

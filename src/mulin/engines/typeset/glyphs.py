@@ -71,9 +71,9 @@ class TextSanitizer:
         text = LINE_BREAKS.sub("\n", text).replace("\t", "    ")
         # Drop invisible controls such as direction overrides, which could reverse a telephone number.
         text = "".join(char for char in text if char in ALLOWED_INVISIBLE or unicodedata.category(char) != "Cf")
-        return _insert_break_points(self._replace_undrawable(text), room or self._room)
+        return _insert_break_points(self._replace_undrawable_characters(text), room or self._room)
 
-    def _replace_undrawable(self, text: str) -> str:
+    def _replace_undrawable_characters(self, text: str) -> str:
         parts = []
         for char, has in zip(text, self._book.covers(text), strict=True):
             if (

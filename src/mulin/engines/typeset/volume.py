@@ -121,21 +121,21 @@ class Volume:
             "months": [
                 {
                     "name": self._format_month(month),
-                    "days": [self._serialize_day(day, notes) for day, notes in groupby(part, _get_note_day)],
+                    "days": [self._serialize_diary_day(day, notes) for day, notes in groupby(part, _get_note_day)],
                 }
                 for month, part in groupby(self.notes, lambda note: note.day.replace(day=1))
             ],
-            "places": self._build_place_index(),
+            "places": self._build_diary_place_index(),
         }
 
     def _format_month(self, first: date) -> str:
         return f"{MONTHS[first.month - 1]} {first.year}" if self.english else f"{first.year}年{first.month}月"
 
-    def _serialize_day(self, day: date, notes: Iterable[Noted]) -> TemplateData:
+    def _serialize_diary_day(self, day: date, notes: Iterable[Noted]) -> TemplateData:
         name = format_english_date(day) if self.english else f"{day.month}月{day.day}日　{format_chinese_weekday(day)}"
         return {"name": name, "notes": [_serialize_note(note) for note in notes]}
 
-    def _build_place_index(self) -> list[TemplateData]:
+    def _build_diary_place_index(self) -> list[TemplateData]:
         """Return each place with the numbers of its notes, in natural order: 2-101 before 12-101."""
         at: dict[str, list[int]] = {}
         for number, note in enumerate(self.notes):

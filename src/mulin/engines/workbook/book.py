@@ -60,13 +60,13 @@ class Workbook:
         self._rules: dict[Sheet, list[tuple[Element, Area]]] = {}
         self._root = self.package.parse(self._part)
         try:
-            self.sheets = list(self._read_sheets())
+            self.sheets = list(self._read_worksheets())
         except (ValueError, TypeError, KeyError, AttributeError) as error:  # numbers and names that are none
             raise BadWorkbookError("not-xlsx") from error
         if not self.sheets:
             raise BadWorkbookError("not-xlsx")
 
-    def _read_sheets(self) -> Iterator[Sheet]:
+    def _read_worksheets(self) -> Iterator[Sheet]:
         package, related = self.package, partial(self.package.list_related, self._part)
         strings = [
             read_string_element(one)
@@ -105,10 +105,10 @@ class Workbook:
         """Return the entries of a cell's drop-down list; empty if it has none or a formula computes them."""
         for rule, _area in self.list_rules(sheet, row, column):
             if rule.get("type") == "list" and (source := rule.find("{*}formula1")) is not None:
-                return self._read_choices(sheet, "".join(source.itertext()).strip())
+                return self._read_dropdown_choices(sheet, "".join(source.itertext()).strip())
         return []
 
-    def _read_choices(self, sheet: Sheet, source: str) -> list[str]:
+    def _read_dropdown_choices(self, sheet: Sheet, source: str) -> list[str]:
         if source.startswith('"'):
             return [one.strip() for one in source[1:-1].replace('""', '"').split(",") if one.strip()]
         names = {one.get("name", "").casefold(): one.text or "" for one in self._root.iter(f"{MAIN}definedName")}
@@ -150,7 +150,7 @@ class Workbook:
         for sheet in self.sheets:
             for dimension in sheet.root.iterfind(f"{MAIN}dimension"):
                 dimension.set("ref", str(sheet.extent))
-        self._blank_unused_strings()
+        self._clear_unused_shared_strings()
         copies = {sheet.part: sheet.copies for sheet in self.sheets if sheet.copies}
         for one in copies.values():
             one.model.addnext(etree.PI(ADDED_ROWS_MARKER))
@@ -159,7 +159,7 @@ class Workbook:
             one.model.getparent().remove(one.model.getnext())
         return Saved(data, uncomputed)
 
-    def _blank_unused_strings(self) -> None:
+    def _clear_unused_shared_strings(self) -> None:
         """Empty the shared strings that no cell uses any more, so that a removed name does not stay in the file."""
         used = {
             int(number)

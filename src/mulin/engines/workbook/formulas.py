@@ -203,7 +203,7 @@ class _FormulaCompiler:
             return lambda down: RANGE_FUNCTIONS[name](value for spread in spreads for value in spread(down))
         steps = [self.compile(one) for one in arguments]
 
-        def evaluate_if(down: int) -> RawValue:
+        def evaluate_excel_if_function(down: int) -> RawValue:
             if isinstance(condition := steps[0](down), str):
                 raise NoResultError
             return steps[1 if condition else 2](down)
@@ -215,7 +215,7 @@ class _FormulaCompiler:
         if function := SCALAR_FUNCTIONS.get((name, len(steps))):
             return lambda down: function(*[step(down) for step in steps])
         others: dict[tuple[str, int], CompiledExpression] = {
-            ("IF", 3): evaluate_if,
+            ("IF", 3): evaluate_excel_if_function,
             ("ROW", 0): lambda down: Decimal(self.row + down),
         }
         return others.get((name, len(steps)), _raise_no_result)
@@ -242,11 +242,11 @@ def compile_formula(formula: str, row: int, reader: CellReader) -> Callable[[int
     except (NoResultError, RecursionError):
         step = _raise_no_result
 
-    def evaluate_at_offset(down: int) -> str | Decimal | bool:
+    def evaluate_formula_at_row_offset(down: int) -> str | Decimal | bool:
         try:
             result = step(down)
         except (ArithmeticError, RecursionError) as error:
             raise NoResultError from error
         return Decimal(0) if result is None else result
 
-    return evaluate_at_offset
+    return evaluate_formula_at_row_offset

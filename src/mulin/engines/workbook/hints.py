@@ -60,7 +60,7 @@ def split_heading(text: str, *, asides: bool = False) -> tuple[str, str, bool]:
     """
     hints: list[str] = []
 
-    def extract_bracket_text(found: re.Match[str]) -> str:
+    def extract_bracketed_note(found: re.Match[str]) -> str:
         inner = remove_spaces_nfkc(found[1])
         if _QUALIFIER.fullmatch(inner):
             return inner
@@ -70,7 +70,7 @@ def split_heading(text: str, *, asides: bool = False) -> tuple[str, str, bool]:
         return ""
 
     plain = unicodedata.normalize("NFKC", text).strip()
-    bare = _BRACKETS.sub(extract_bracket_text, plain)
+    bare = _BRACKETS.sub(extract_bracketed_note, plain)
     if (code := _CODE.search(bare)) and code.start() and parse_code_list(bare[code.start() :]):
         bare, hints = bare[: code.start()], [*hints, " ".join(bare[code.start() :].split())]
     bare = _NUMBERING.sub("", remove_spaces_nfkc(bare).strip(f"{_STARS}:"))

@@ -89,17 +89,17 @@ def _shift_merged_areas(sheet: Sheet, insertion: RowInsertion) -> None:
 def _shift_range_attributes(root: Element, insertion: RowInsertion) -> None:
     """Shift drop-downs, conditional formats, filters, tables, links and comments; the first four also grow."""
 
-    def shift_area_list(areas: str, *, stretch: bool) -> str:
+    def shift_cell_range_list(areas: str, *, stretch: bool) -> str:
         return " ".join(str(insertion.move_area(parse_area(one), stretch=stretch)) for one in areas.split())
 
     parts = (part for part in root.iterchildren("*") if part.tag not in {f"{MAIN}sheetData", f"{MAIN}mergeCells"})
     for element in (root, *(one for part in parts for one in part.iter("*"))):
         if element.tag == f"{EXCEL_2006}sqref":
-            element.text = shift_area_list(element.text or "", stretch=True)
+            element.text = shift_cell_range_list(element.text or "", stretch=True)
         elif element.get("sqref") and element.tag != f"{MAIN}selection":
-            element.set("sqref", shift_area_list(element.get("sqref"), stretch=True))
+            element.set("sqref", shift_cell_range_list(element.get("sqref"), stretch=True))
         elif element.get("ref"):
-            element.set("ref", shift_area_list(element.get("ref"), stretch=element.tag in GROWING_RANGE_TAGS))
+            element.set("ref", shift_cell_range_list(element.get("ref"), stretch=element.tag in GROWING_RANGE_TAGS))
 
 
 def _shift_drawing_anchors(root: Element, insertion: RowInsertion) -> None:
@@ -113,7 +113,7 @@ def _shift_drawing_anchors(root: Element, insertion: RowInsertion) -> None:
 def _move_comment_boxes(drawing: bytes, insertion: RowInsertion) -> bytes:
     """Shift the boxes of comments and old controls by patching their VML as text, since it is often malformed."""
 
-    def move_anchor(found: re.Match[bytes]) -> bytes:
+    def move_comment_box_anchor(found: re.Match[bytes]) -> bytes:
         numbers = [int(number) for number in found[2].split(b",")]
         if numbers[2] >= insertion.after:
             numbers[2] += insertion.count
@@ -121,4 +121,4 @@ def _move_comment_boxes(drawing: bytes, insertion: RowInsertion) -> bytes:
         return found[1] + ", ".join(map(str, numbers)).encode()
 
     moved = _VML_ROW.sub(lambda found: found[1] + b"%d" % (insertion.move_row(int(found[2]) + 1) - 1), drawing)
-    return _VML_ANCHOR.sub(move_anchor, moved)
+    return _VML_ANCHOR.sub(move_comment_box_anchor, moved)

@@ -56,11 +56,11 @@ def find_count_table_offsets(
     figures = [column for column in columns if column.number > edge]
     distances = [one.number - figures[0].number for one in figures[1:] if one.heads == figures[0].heads]
 
-    def has_labels_at_offset(distance: int) -> bool:
+    def has_row_labels_at_column_offset(distance: int) -> bool:
         texts = (grid.read_text(row, labels[0] + distance) for row in body.entries)
         return labels[0] + distance > edge + 1 and any(text and not looks_like_data(text) for text in texts)
 
-    return [0, *filter(has_labels_at_offset, distances)]
+    return [0, *filter(has_row_labels_at_column_offset, distances)]
 
 
 def slice_row_columns(row: Row, columns: range) -> Row:

@@ -82,13 +82,13 @@ def unquote_sheet_name(name: str) -> str:
 
 
 def _rewrite_references(formula: str, rewrite: Callable[[str, str], str]) -> str:
-    def rewrite_match(found: re.Match[str]) -> str:
+    def rewrite_matched_cell_reference(found: re.Match[str]) -> str:
         if not found["range"]:
             return found[0]
         sheet = found["sheet"] or ""
         return (f"{sheet}!" if sheet else "") + rewrite(unquote_sheet_name(sheet), found["range"])
 
-    return _IN_FORMULA.sub(rewrite_match, formula)
+    return _IN_FORMULA.sub(rewrite_matched_cell_reference, formula)
 
 
 def _move_corner(corner: re.Match[str], rows: int, columns: int = 0) -> str:
@@ -107,13 +107,13 @@ def copy_formula(formula: str, rows: int, columns: int = 0) -> str:
 
     """
 
-    def shift_reference(_sheet: str, text: str) -> str:
+    def shift_cell_reference(_sheet: str, text: str) -> str:
         return ":".join(
             _move_corner(corner, 0 if corner["fixed_row"] else rows, 0 if corner["fixed_column"] else columns)
             for corner in _split_corners(text)
         )
 
-    return _rewrite_references(formula, shift_reference)
+    return _rewrite_references(formula, shift_cell_reference)
 
 
 def build_formula_copier(formula: str) -> Callable[[int], str]:
@@ -127,14 +127,16 @@ def build_formula_copier(formula: str) -> Callable[[int], str]:
     """
     rows: list[int] = []
 
-    def mark_relative_row(corner: re.Match[str]) -> str:
+    def replace_relative_row_with_placeholder(corner: re.Match[str]) -> str:
         if corner["fixed_row"] or not corner["row"]:
             return corner[0]
         rows.append(int(corner["row"]))
         return corner[0].removesuffix(corner["row"]) + "{}"
 
     braced = formula.replace("{", "{{").replace("}", "}}")
-    template = _rewrite_references(braced, lambda _sheet, text: ":".join(map(mark_relative_row, _split_corners(text))))
+    template = _rewrite_references(
+        braced, lambda _sheet, text: ":".join(map(replace_relative_row_with_placeholder, _split_corners(text)))
+    )
     return lambda down: template.format(*[min(LAST_ROW, row + down) for row in rows])
 
 
@@ -175,7 +177,7 @@ class RowInsertion:
         """
         in_copied_row = sheet == self.sheet and row == self.after
 
-        def shift_reference(named: str, text: str) -> str:
+        def shift_cell_reference(named: str, text: str) -> str:
             if (named or sheet).casefold() != self.sheet.casefold():
                 return text
             corners = _split_corners(text)
@@ -186,4 +188,4 @@ class RowInsertion:
                 for corner, limit in zip(corners, limits, strict=False)
             )
 
-        return _rewrite_references(formula, shift_reference)
+        return _rewrite_references(formula, shift_cell_reference)

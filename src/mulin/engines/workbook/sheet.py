@@ -241,10 +241,10 @@ class Sheet:
         formula = "" if element is None or not len(element) else element.findtext(FORMULA, "")
         if self.copies and row in self._copied:
             formula = self.copies.read_formula(row, column)
-        shown = self._serial_to_date(value) if style.date and isinstance(value, Decimal) else value
+        shown = self._excel_serial_to_date(value) if style.date and isinstance(value, Decimal) else value
         return Cell(shown, formula, self.protected and style.locked, style.ruled, style.red, style.date)
 
-    def _serial_to_date(self, number: Decimal) -> date | Decimal:
+    def _excel_serial_to_date(self, number: Decimal) -> date | Decimal:
         try:
             moment = self.shared.epoch + timedelta(seconds=round(number * 86_400))
         except OverflowError:
@@ -284,7 +284,7 @@ class Sheet:
         if self.has_formula(row, column):
             raise CellRefusedError("formula", format_cell_reference(row, column))
         if not isinstance(value, str):
-            raw = self._convert_to_stored_value(row, column, value)
+            raw = self._convert_to_xlsx_cell_value(row, column, value)
         elif len(value) > LONGEST_TEXT:
             raise CellRefusedError("too-long", format_cell_reference(row, column))
         else:
@@ -301,10 +301,10 @@ class Sheet:
         elif raw is not None:
             store_cell_value(cell, raw)
 
-    def _convert_to_stored_value(self, row: int, column: int, value: Value) -> RawValue:
+    def _convert_to_xlsx_cell_value(self, row: int, column: int, value: Value) -> RawValue:
         if not isinstance(value, date):
             return value if value is None or isinstance(value, bool | Decimal) else Decimal(str(value))
-        if self.read_style(row, column).text or (number := self._date_to_serial(value)) < FIRST_DAY:
+        if self.read_style(row, column).text or (number := self._date_to_excel_serial(value)) < FIRST_DAY:
             return format_date_as_text(value)
         self.restyle(row, column, "date")
         return number
@@ -334,7 +334,7 @@ class Sheet:
         else:
             self._get_or_create_row(row).attrib.update({"ht": f"{points:g}", "customHeight": "1"})
 
-    def _date_to_serial(self, day: date) -> Decimal:
+    def _date_to_excel_serial(self, day: date) -> Decimal:
         moment = day.replace(tzinfo=None) if isinstance(day, datetime) else datetime.combine(day, datetime.min.time())
         span = moment - self.shared.epoch
         return span.days + round(Decimal(span.seconds) / 86_400, 10) if span.seconds else Decimal(span.days)

@@ -57,10 +57,10 @@ class StyleTable:
             sum(side.get("style", "none") != "none" for side in border) >= 2
             for border in root.iterfind(f"{MAIN}borders/{MAIN}border")
         ]
-        self._known = [self._read_style(one) for one in self._formats] if self._formats is not None else []
+        self._known = [self._read_cell_style(one) for one in self._formats] if self._formats is not None else []
         self._variants: dict[tuple[int, StyleVariant], int] = {}
 
-    def _read_style(self, element: Element) -> CellStyle:
+    def _read_cell_style(self, element: Element) -> CellStyle:
         number_format = element.get("numFmtId", "0")
         code = self._codes.get(number_format)
         border, alignment = int(element.get("borderId", 0)), element.find(f"{MAIN}alignment")
@@ -102,7 +102,7 @@ class StyleTable:
             changed.set("applyAlignment", "1")
         self._formats.append(changed)
         self._formats.set("count", str(len(self._formats)))
-        self._known.append(self._read_style(changed))
+        self._known.append(self._read_cell_style(changed))
         return self._variants.setdefault((index, variant), len(self._known) - 1)
 
     def _add_black_font(self, index: int) -> int:

@@ -145,22 +145,22 @@ class WordFile:
             for one in root.iterfind(f"{W}documentProtection")
         )
         try:
-            self._read_blocks(package.parse(package.main).find(f"{W}body"))
+            self._read_paragraphs_and_tables(package.parse(package.main).find(f"{W}body"))
         except (ValueError, TypeError) as error:
             raise BadWorkbookError("not-xlsx") from error
 
-    def _add_field(self, paragraphs: list[Element], left: int, right: int, *, framed: bool) -> None:
+    def _add_paragraphs_as_form_cell(self, paragraphs: list[Element], left: int, right: int, *, framed: bool) -> None:
         key = f"p{len(self.fields) + 1}"
         self.passages[key] = WordPassage(paragraphs)
         self.fields.append(FormCell(key, Area(self._row, left, self._row, right), self.passages[key].text, framed))
 
-    def _read_blocks(self, parent: Element) -> None:
+    def _read_paragraphs_and_tables(self, parent: Element) -> None:
         for block in _iter_unwrapped_children(parent, "p", "tbl"):
             if block.tag == f"{W}tbl":
                 self._read_table(block)
             else:
                 self._row += 1
-                self._add_field([block], 1, 1, framed=False)
+                self._add_paragraphs_as_form_cell([block], 1, 1, framed=False)
 
     def _read_table(self, table: Element) -> None:
         above: dict[int, int] = {}  # the field that a vertical merge continues, by its first column
@@ -179,7 +179,7 @@ class WordFile:
                     nesting.append(cell)
                 elif paragraphs:
                     above[left] = len(self.fields)
-                    self._add_field(paragraphs, left, left + span - 1, framed=True)
+                    self._add_paragraphs_as_form_cell(paragraphs, left, left + span - 1, framed=True)
                 left += span
             for cell in nesting:
-                self._read_blocks(cell)
+                self._read_paragraphs_and_tables(cell)

@@ -70,7 +70,7 @@ class GridCounts:
         """List the table columns of resident counts that the viewer may see."""
         return [one for one in COUNT_COLUMNS if self.viewer.can_somewhere(one.verb)]
 
-    def _get_area_of_path(self, path: str) -> Area:
+    def _get_grid_key_for_place_path(self, path: str) -> Area:
         return get_grid_area(path, self.map.find_grid(path))
 
     @cached_property
@@ -82,13 +82,13 @@ class GridCounts:
                 found[above].add(get_grid_area(path, grid))
         return found
 
-    def _count_residents_by_area(self, question: CountColumn) -> tuple[Counter[Area], Counter[Area]]:
+    def _count_residents_by_grid(self, question: CountColumn) -> tuple[Counter[Area], Counter[Area]]:
         result = Selection(question.conditions).run(self.viewer, self.now, among=self.among)
         met, uncounted = Counter[Area](), Counter[Area]()
         for rows, counter in ((result.people, met), (result.uncounted, uncounted)):
             for path, number in rows.order_by().values_list("place_path").annotate(Count("pk")):
-                counter[self._get_area_of_path(path)] += number
-                for area in self._grids_below.get(path, set()) - {self._get_area_of_path(path)}:
+                counter[self._get_grid_key_for_place_path(path)] += number
+                for area in self._grids_below.get(path, set()) - {self._get_grid_key_for_place_path(path)}:
                     uncounted[area] += number
         return met, uncounted
 
@@ -97,7 +97,7 @@ class GridCounts:
         if not self.viewer.can(question.verb, area[0]):
             return Cell()
         if question not in self._counted:
-            self._counted[question] = self._count_residents_by_area(question)
+            self._counted[question] = self._count_residents_by_grid(question)
         met, uncounted = (counter[area] for counter in self._counted[question])
         note = _("另 %(n)s 人不详") % {"n": uncounted} if uncounted else ""
         return Cell(met, href=build_area_selection(area).with_conditions(*question.conditions).url, note=note)
@@ -107,7 +107,9 @@ class GridCounts:
         rows = Selection().run(self.viewer, self.now, among=self.among).people
         homes = rows.order_by().values_list("place_path", "household", "place", "place__kind").distinct()
         return Counter(
-            self._get_area_of_path(path) for path, home, door, kind in homes if build_household_key(home, door, kind)
+            self._get_grid_key_for_place_path(path)
+            for path, home, door, kind in homes
+            if build_household_key(home, door, kind)
         )
 
     def build_household_cell(self, area: Area) -> Cell:
@@ -119,7 +121,7 @@ class GridCounts:
         rows = Matter.objects.filter(
             self.viewer.build_scope_filter("voice.read"), match_matter_state("running", self.now)
         )
-        return Counter(map(self._get_area_of_path, rows.values_list("place_path", flat=True)))
+        return Counter(map(self._get_grid_key_for_place_path, rows.values_list("place_path", flat=True)))
 
     def build_matter_cell(self, area: Area) -> Cell:
         """Return a grid's number of open matters as a link."""

@@ -66,12 +66,12 @@ class GridForm(TokenForm):
         workers, known = list_grid_worker_candidates([community.path], today)[community.path], GridMap()
         cast("forms.ChoiceField", self.fields["worker"]).choices = [("", _("暂不指定")), *workers.items()]
         cast("forms.ChoiceField", self.fields["places"]).choices = [
-            (uuid, self._label_place(place, known.by_path.get(place.path), grid))
+            (uuid, self._format_place_choice_label(place, known.by_path.get(place.path), grid))
             for uuid, place in self.offered.items()
         ]
-        self.initial = self._build_initial_values(grid) if grid else {"name": self._suggest_name()}
+        self.initial = self._build_initial_values(grid) if grid else {"name": self._suggest_unused_grid_name()}
 
-    def _label_place(self, place: Place, named_by: Grid | None, grid: Grid | None) -> str:
+    def _format_place_choice_label(self, place: Place, named_by: Grid | None, grid: Grid | None) -> str:
         inside = place.parent and place.parent != self.community
         label = f"{place.parent} {place.title}" if inside else place.title
         if place.kind != Kind.BUILDING:
@@ -80,7 +80,7 @@ class GridForm(TokenForm):
             return gettext("%(place)s，现属%(grid)s") % {"place": label, "grid": get_grid_title(named_by)}
         return label
 
-    def _suggest_name(self) -> str:
+    def _suggest_unused_grid_name(self) -> str:
         taken = set(Grid.objects.filter(community=self.community).values_list("name_key", flat=True))
         return next(f"第{n}网格" for n in range(1, len(taken) + 2) if str(n) not in taken)
 

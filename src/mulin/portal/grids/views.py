@@ -96,7 +96,7 @@ def list_grid_counts(request: Request) -> HttpResponse:
         get_grid_worker_names(grids, to_local_date(now)),
     )
 
-    def build_name_cell(row: GridRow) -> Cell:
+    def build_grid_name_cell(row: GridRow) -> Cell:
         if row.grid is None:
             return Cell(_("未划入网格"), href=build_area_selection((row.home, NO_GRID)).url, style="soft")
         return Cell(get_grid_title(row.grid), href=reverse("grid", args=[row.grid.uuid]))
@@ -108,7 +108,7 @@ def list_grid_counts(request: Request) -> HttpResponse:
         rows=rows,
         filters=[ChoiceFilter("community", _("社区"), choices, "home")] if len(homes) > 1 else [],
         columns=[
-            Column(gettext_lazy("网格"), build_name_cell),
+            Column(gettext_lazy("网格"), build_grid_name_cell),
             Column(gettext_lazy("社区"), lambda row: get_community_title(row.home), shown=len(homes) > 1),
             Column(gettext_lazy("网格员"), lambda row: _build_worker_cell(row.grid, workers)),
             *(_build_count_column(label, build) for label, build in _list_count_builders(counts, viewer)),
@@ -171,7 +171,7 @@ def show_grid(request: Request, uuid: UUID) -> HttpResponse:
     )
     area = get_grid_area(grid.place_path, grid)
 
-    def build_context() -> dict[str, object]:
+    def build_grid_page_context() -> dict[str, object]:
         counts = GridCounts(viewer, now, list_current_residents().filter(place_path__below=grid.place_path))
         cells = [(label, build(area)) for label, build in _list_count_builders(counts, viewer)]
         return {
@@ -200,7 +200,7 @@ def show_grid(request: Request, uuid: UUID) -> HttpResponse:
         url=request.path,
         parent=Link(TITLE, reverse("grids")),
         template="grids/grid.html",
-        context=build_context,
+        context=build_grid_page_context,
     )
     residents = Link(_("住户名单"), build_area_selection(area).url, "users-round")
     links = [Link(_("本网格待办"), reverse("tasks", query={"grid": grid.uuid}), "layout-list")]

@@ -59,13 +59,15 @@ def _serve_switch_form(request: Request, place: Place, url: str, name: str) -> H
         note=_("马上生效，记入公开台账，随时可以改回来。已有的记录和网址都保留。"),
     )
 
-    def build_context() -> dict[str, Any]:
+    def build_feature_switch_context() -> dict[str, Any]:
         running = {} if on else _count_work_in_progress(affected, place, request.viewer, now)
         return {"practice": practice, "others": affected[1:], "on": on, "place": place, **running}
 
     return serve_action(
         request,
-        ActionSubject(title=pgettext("menu", "功能开关"), url=url, number=place.title, context=build_context),
+        ActionSubject(
+            title=pgettext("menu", "功能开关"), url=url, number=place.title, context=build_feature_switch_context
+        ),
         action,
         name,
     )

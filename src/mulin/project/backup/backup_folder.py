@@ -111,22 +111,25 @@ class BackupFolder:
 
     def list_complete_sets(self) -> list[Path]:
         """List finished backup sets, oldest state first; sets of an earlier installation come first."""
-        found = self._rank_sets()
+        found = self._rank_backup_sets()
         current = max(found.values(), key=lambda said: said[1].sequence)[0] if found else ""
         return sorted(found, key=lambda one: (found[one][0] == current or not current, found[one][1], one.name))
 
     def find_last_made_set(self) -> Path | None:
         """Return the backup set made last, which is also the newest unless an older state was restored."""
-        found = self._rank_sets()
+        found = self._rank_backup_sets()
         return max(found, key=lambda one: (found[one][1].sequence, one.name), default=None)
 
     def next_sequence(self, now: datetime) -> int:
         """Return the sequence number for a new backup set, higher than that of every existing set."""
         return max(
-            [order.to_epoch_milliseconds(now), *(rank.sequence + 1 for _first, rank in self._rank_sets().values())]
+            [
+                order.to_epoch_milliseconds(now),
+                *(rank.sequence + 1 for _first, rank in self._rank_backup_sets().values()),
+            ]
         )
 
-    def _rank_sets(self) -> dict[Path, tuple[str, order.BackupRank]]:
+    def _rank_backup_sets(self) -> dict[Path, tuple[str, order.BackupRank]]:
         return {
             path.parent: order.read_manifest_rank(path)
             for path in self.sets.glob(f"*/{MANIFEST}")

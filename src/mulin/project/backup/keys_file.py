@@ -100,7 +100,7 @@ def _build_keys_records(
 def stream_keys_file(snapshot: Snapshot, keys: dict[UUID, bytes], header: dict[str, Any]) -> Iterator[bytes]:
     """Yield the gzipped bytes of a keys file, whose last line is the hash of all earlier lines."""
 
-    def stream_lines() -> Iterator[bytes]:
+    def stream_keys_file_lines() -> Iterator[bytes]:
         total = hashlib.sha256()
         for line in _build_keys_records(snapshot, keys, header):
             data = canon.to_canonical_json(line).encode() + b"\n"
@@ -108,7 +108,7 @@ def stream_keys_file(snapshot: Snapshot, keys: dict[UUID, bytes], header: dict[s
             yield data
         yield canon.to_canonical_json({"end": total.hexdigest()}).encode() + b"\n"
 
-    return gzip_chunks(stream_lines())
+    return gzip_chunks(stream_keys_file_lines())
 
 
 def read_keys_file(path: Path, identity: pyrage.x25519.Identity | None, out: IO[bytes]) -> KeysFile:

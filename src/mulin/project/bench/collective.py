@@ -124,18 +124,18 @@ def bench_import_and_board(rows: int) -> Iterator[Figure]:
     rent_payments.record_rent_payments(books=kept, payments=came, **acting)
     client, url = Client(HTTP_HOST="localhost"), reverse("collective:board", args=[kept.thread.number])
 
-    def fetch_board_page() -> bytes:
+    def fetch_public_finances_page() -> bytes:
         answer = client.get(url)
         assert answer.status_code == 200  # noqa: S101
         return answer.content
 
     note = f"{ASSETS} assets, {LEASES} leases, {len(came)} rents"
     with measuring.disable_page_caches():
-        fetch_board_page()
+        fetch_public_finances_page()
         queries_asked, anew = (
-            len(measuring.capture_sql_queries(fetch_board_page)),
-            time_interleaved(15, ours=fetch_board_page)["ours"].cpu_s * 1e3,
+            len(measuring.capture_sql_queries(fetch_public_finances_page)),
+            time_interleaved(15, ours=fetch_public_finances_page)["ours"].cpu_s * 1e3,
         )
     yield Figure("board.queries", queries_asked, note=note)
     yield Figure("board.anew_ms", anew, "ms", 15, note="for the first who asks after a change")
-    yield Figure("board.cpu_ms", time_interleaved(15, ours=fetch_board_page)["ours"].cpu_s * 1e3, "ms", 15)
+    yield Figure("board.cpu_ms", time_interleaved(15, ours=fetch_public_finances_page)["ours"].cpu_s * 1e3, "ms", 15)

@@ -71,7 +71,7 @@ def _run_in_process(name: str, args: argparse.Namespace) -> dict[str, Any]:
     figures: list[bench.Figure] = []
     problem = ""
 
-    def record_and_print_figure(figure: bench.Figure) -> None:
+    def record_and_print_measurement(figure: bench.Figure) -> None:
         figures.append(figure)
         print(bench.format_figure_line(figure), flush=True)
 
@@ -81,16 +81,16 @@ def _run_in_process(name: str, args: argparse.Namespace) -> dict[str, Any]:
     wall, cpu = time.perf_counter(), bench.get_cpu_seconds()
     try:
         for figure in bench.load_benchmark(name).run(options):
-            record_and_print_figure(figure)
+            record_and_print_measurement(figure)
     except bench.Missing as missing:
         problem = str(missing)
         print(f"不能测量：{problem}")
     if figures:
         wall, cpu = time.perf_counter() - wall, bench.get_cpu_seconds() - cpu
-        record_and_print_figure(
+        record_and_print_measurement(
             bench.Figure("run.cpu_s", round(cpu, 1), "s", note=f"the whole bench; wall {wall:.1f} s")
         )
-        record_and_print_figure(bench.Figure("run.peak_mb", round(bench.get_peak_memory_mb()), "MB"))
+        record_and_print_measurement(bench.Figure("run.peak_mb", round(bench.get_peak_memory_mb()), "MB"))
     missing_here = contract.list_missing_figures(name, (figure.name for figure in figures if figure.value is not None))
     for gap in missing_here:
         print(f"{gap:34} {'—':>12}        missing")

@@ -37,12 +37,12 @@ def run(options: Options) -> Iterator[Figure]:
     )
     sizes: list[int] = []
 
-    def build_next_kit() -> None:
+    def build_next_branding_kit() -> None:
         face = next(faces)
         drawn = identity.kit(face, load_logo_fonts(), CONTACT, board=BOARD, rooms=ROOMS, houses=HOUSES, floors=FLOORS)
         sizes.append(len(pack_drawings_as_zip(face, drawn)))
 
-    timing = time_interleaved(len(plans), ours=build_next_kit)["ours"]
+    timing = time_interleaved(len(plans), ours=build_next_branding_kit)["ours"]
     note = "CPU: marks, paper, 5 doors, 44 houses, 6 storeys as SVG and PDF, style sheet, favicon, ZIP"
     yield Figure("kit.cpu_s", timing.cpu_s, "s", len(plans), target=1.0, note=note)
     yield Figure("kit.kb", max(sizes) // 1000, "kB", len(plans), note="the largest")

@@ -223,13 +223,13 @@ def run(options: Options) -> Iterator[Figure]:
         issues = [generate_articles(count, seed) for seed in range(1, rounds + 1)]
         layouts: list[Layout] = []
 
-        def lay_out_next_issue(
+        def lay_out_next_newspaper_issue(
             pages: int = pages, issues: list[list[Story]] = issues, layouts: list[Layout] = layouts
         ) -> None:
             layouts.append(fit_stories_to_pages(issues[len(layouts)], pages, fillers=FILLERS))
             render_issue_pdf(PAPER, layouts[-1])
 
-        timing = time_interleaved(rounds, ours=lay_out_next_issue)["ours"]
+        timing = time_interleaved(rounds, ours=lay_out_next_newspaper_issue)["ours"]
         out = [{dropped.key for dropped in layout.dropped} for layout in layouts]
         musts = {story.key for story in issues[0] if story.must}
         name = f"paper{pages}"

@@ -90,7 +90,7 @@ def edit_default_routes(request: Request) -> HttpResponse:
         return redirect("checklist:units")
     subject = build_checklist_subject("checklist/routing_facts.html")
 
-    def preview_or_save_routes(form: RoutingForm) -> HttpResponse | None:
+    def preview_or_save_routing_rules(form: RoutingForm) -> HttpResponse | None:
         firms, handlers = form.get_firms(), form.get_handlers()
         planned = table.plan_routes(firms, handlers)
         shown = show_preview(request, subject, action, form, _build_routes_preview(table, planned, firms))
@@ -101,7 +101,7 @@ def edit_default_routes(request: Request) -> HttpResponse:
 
     action = Action(
         _("派单分工"),
-        preview_or_save_routes,
+        preview_or_save_routing_rules,
         partial(RoutingForm, table=table),
         fields="checklist/routing_fields.html",
         note=_("从今天起按它推荐承办单位，受理时还可以另选。已经派单的事项不变。"),

@@ -133,9 +133,9 @@ class ArticleSeeder:
             article_review.return_article_to_writer(uuid=article.uuid, note=self.raw["note"], by=self.reader, now=now)
             return
         article_review.approve_article(uuid=article.uuid, by=self.reader, now=now, on=now + NEXT_WEEK if step else None)
-        yield from self._seed_later_changes(article, self.reader, now + LATER)
+        yield from self._seed_changes_after_publication(article, self.reader, now + LATER)
 
-    def _seed_later_changes(self, article: Article, by: Viewer, now: datetime) -> Iterator[datetime]:
+    def _seed_changes_after_publication(self, article: Article, by: Viewer, now: datetime) -> Iterator[datetime]:
         """Correct or withdraw the article, or withdraw a photo consent, if the TOML row says so."""
         raw = self.raw
         if "correction" in raw:

@@ -114,7 +114,7 @@ class PairingSeeder(VisitScheduler):
         self.community, self.wanted = community, wanted
         self.colleague = stage.cast.get_other_colleague(community, self.worker.ref)
         self.free = self.chance.sample(people, len(people))
-        self.schedule_on_day(NAMED, time(9, turn), self._appoint_contacts)
+        self.schedule_on_day(NAMED, time(9, turn), self._appoint_resident_contact_staff)
         self.schedule_on_day(CONTACT_REQUEST_DAY + turn, time(10), self._seed_contact_request)
         if community in PILOT_COMMUNITIES:
             self.schedule_on_day(BEGUN, time(14, turn), partial(self._enrol_participants, ["party"]))
@@ -127,7 +127,7 @@ class PairingSeeder(VisitScheduler):
         if community == PILOT_COMMUNITIES[0]:
             self.schedule_on_day(compute_helper_leaving_day(stage.today), time(8), self._seed_helper_leaving)
 
-    def _appoint_contacts(self, now: datetime) -> None:
+    def _appoint_resident_contact_staff(self, now: datetime) -> None:
         """Appoint the community worker and grid worker whom residents can contact; some of the latter get no photo."""
         place = self.stage.ground.communities[self.community]
         names = WORKERS[self.community]
@@ -206,7 +206,7 @@ class PairingSeeder(VisitScheduler):
             self._create_party_branch(rows, now)
         assessments.record_assessments(listed=needed, wording=CONSENT_WORDING, by=self.worker, now=now)
         self.stage.done += 2
-        self.schedule_at(now + timedelta(hours=1), self._propose_pairs)
+        self.schedule_at(now + timedelta(hours=1), self._propose_care_pairs)
 
     def _build_helper_offer(self, kind: str, today: date) -> HelperOffer:
         return HelperOffer(
@@ -234,9 +234,9 @@ class PairingSeeder(VisitScheduler):
             add_group_member(group=branch, person=row.person, by=SYSTEM, now=now)
         self.stage.done += 1 + len(rows)
 
-    def _propose_pairs(self, now: datetime) -> None:
+    def _propose_care_pairs(self, now: datetime) -> None:
         """Propose the best pairs among everybody enrolled, and schedule the review."""
-        self._schedule_run_review(pairing.create_pairing_run(path=self.path, by=self.worker, now=now), now)
+        self._schedule_pairing_review(pairing.create_pairing_run(path=self.path, by=self.worker, now=now), now)
 
     def _build_needs_assessment(self, person: Person, today: date) -> AssessmentInput:
         """Build random needs: company and daily help for older people, lessons and paperwork for others."""
@@ -251,11 +251,11 @@ class PairingSeeder(VisitScheduler):
             slots=chance.choice([(), (), (), tuple(SLOTS)[:2]]),
         )
 
-    def _schedule_run_review(self, run: Run, now: datetime) -> None:
+    def _schedule_pairing_review(self, run: Run, now: datetime) -> None:
         """Schedule a colleague's review of the proposed care pairs before any resident is asked to agree."""
-        self.schedule_at(now + timedelta(minutes=20), partial(self._adopt_pairing_run, run))
+        self.schedule_at(now + timedelta(minutes=20), partial(self._adopt_proposed_care_pairs, run))
 
-    def _adopt_pairing_run(self, run: Run, now: datetime) -> None:
+    def _adopt_proposed_care_pairs(self, run: Run, now: datetime) -> None:
         """Adopt a run's proposed care pairs; schedule the answers of all, or a first batch, three days later."""
         made = pairing.adopt_pairing_run(run=run, by=self.colleague, now=now)
         self.stage.done += 2
@@ -263,9 +263,9 @@ class PairingSeeder(VisitScheduler):
             self.stage.today, JOINED
         )
         stack = len(made) if all_at_once else -(-len(made) // URGENT)
-        self.schedule_at(now + timedelta(days=ANSWERED), partial(self._start_pairs, run, made[:stack]))
+        self.schedule_at(now + timedelta(days=ANSWERED), partial(self._start_agreed_care_pairs, run, made[:stack]))
 
-    def _start_pairs(self, run: Run, made: Sequence[Pair], now: datetime) -> None:
+    def _start_agreed_care_pairs(self, run: Run, made: Sequence[Pair], now: datetime) -> None:
         """Record the pairs' agreement and schedule their first visits."""
         accept_proposed_pairs(self, made, now)
         if self.community in PILOT_COMMUNITIES:
@@ -297,4 +297,4 @@ class PairingSeeder(VisitScheduler):
         self.stage.done += 1
         self.schedule_at(now + timedelta(hours=1), self.finish_follow_ups)
         if run is not None:
-            self._schedule_run_review(run, now)
+            self._schedule_pairing_review(run, now)

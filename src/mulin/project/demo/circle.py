@@ -40,21 +40,23 @@ class FacilitySchedule:
         """Return all facility events as (day, action) pairs in date order."""
         data = tomllib.loads(DATA.read_text(encoding="utf-8"))
         for code in sorted(self.communities):
-            self._schedule_gate_marks(code)
-            self._schedule_errands(code, data["errand"])
+            self._schedule_night_gate_map_edits(code)
+            self._schedule_adding_station_services(code, data["errand"])
         for raw in data["opened"]:
             self._schedule_action(raw["day"], raw["community"], partial(self._open_facility, raw))
         for raw in data["reported"]:
             self._schedule_action(raw["day"], raw["community"], partial(self._report_facility_problem, raw))
             if "looked" in raw:
-                self._schedule_action(raw["looked"], raw["community"], partial(self._check_reported_problem, raw))
+                self._schedule_action(
+                    raw["looked"], raw["community"], partial(self._record_facility_problem_check, raw)
+                )
         for raw in data["closed"]:
             self._schedule_action(raw["day"], raw["community"], partial(self._close_facility, raw))
         for raw in data["coming"]:
             office, street = self.stage.cast.get_office_member(0), self.stage.ground.street
             self.days.append((FIRST_WEEK, partial(_add_home_service, raw, by=office, place=street)))
-        self.days.append((ASKED, self._seed_canteen_siting))
-        self._schedule_action(ROOMS_ASKED, ESTATE, self._seed_centre_rooms)
+        self.days.append((ASKED, self._seed_canteen_location_analysis))
+        self._schedule_action(ROOMS_ASKED, ESTATE, self._seed_community_centre_room_plan)
         return sorted(self.days, key=lambda planned: planned[0])
 
     def _schedule_action(self, day: int, community: str, act: Act) -> None:
@@ -67,7 +69,7 @@ class FacilitySchedule:
     def _get_facility(self, raw: dict[str, Any]) -> Facility:
         return Facility.objects.get(name=raw["name"])
 
-    def _schedule_gate_marks(self, code: str) -> None:
+    def _schedule_night_gate_map_edits(self, code: str) -> None:
         by, path = self.stage.cast.get_worker(code, 0), self.stage.ground.communities[code].path
         for name, spot in list_north_gates(self.town.get_community_layout(code)):
             gate = partial(
@@ -82,19 +84,19 @@ class FacilitySchedule:
             )
             self.days.append((FIRST_WEEK, gate))
 
-    def _schedule_errands(self, code: str, wanted: list[dict[str, Any]]) -> None:
+    def _schedule_adding_station_services(self, code: str, wanted: list[dict[str, Any]]) -> None:
         by, path = self.stage.cast.get_worker(code, 0), self.stage.ground.communities[code].path
 
-        def add_station_errands(now: datetime) -> None:
+        def add_services_to_stations(now: datetime) -> None:
             for station in Facility.objects.filter(need="service", place_path=path):
                 for raw in wanted:
                     texts = {name: "\n".join(raw[name]) for name in ("papers", "papers_en")}
                     names = {name: raw[name] for name in ("name", "name_en")}
                     errands.add_errand(facility=station, by=by, now=now, **names, **texts)
 
-        self.days.append((FIRST_WEEK, add_station_errands))
+        self.days.append((FIRST_WEEK, add_services_to_stations))
 
-    def _seed_canteen_siting(self, now: datetime) -> None:
+    def _seed_canteen_location_analysis(self, now: datetime) -> None:
         """Request, compute and publish an analysis of where to put one more canteen for residents over sixty."""
         office, street = self.stage.cast.get_office_member(0), self.stage.ground.street
         number = siting.request_siting_study(
@@ -103,7 +105,7 @@ class FacilitySchedule:
         siting.compute_study(number=number, now=now)
         siting.publish_study(number=number, by=office, now=now)
 
-    def _seed_centre_rooms(self, now: datetime) -> None:
+    def _seed_community_centre_room_plan(self, now: datetime) -> None:
         """Request, compute and publish the new centre's room plan from residents' wishes."""
         office, estate = self.stage.cast.get_office_member(0), self.stage.ground.communities[ESTATE]
         wishes = tuple(
@@ -149,7 +151,7 @@ class FacilitySchedule:
             facility=self._get_facility(raw), what=raw["what"], words=words, by=ANONYMOUS, now=now
         )
 
-    def _check_reported_problem(self, raw: dict[str, Any], now: datetime) -> None:
+    def _record_facility_problem_check(self, raw: dict[str, Any], now: datetime) -> None:
         error_reports.record_facility_check(
             facility=self._get_facility(raw), right=raw["right"], by=self._get_worker(raw), now=now
         )

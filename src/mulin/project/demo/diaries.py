@@ -56,7 +56,7 @@ class DiarySeeder:
     def seed_entries(self) -> Iterator[datetime]:
         """Write each diary entry and run its follow-up actions, in time order."""
         for index, raw in enumerate(load_diary_entries(self.community)):
-            self._schedule_action(self._get_entry_datetime(raw, 0), partial(self._write_entry, raw, index))
+            self._schedule_action(self._get_diary_entry_datetime(raw, 0), partial(self._write_diary_entry, raw, index))
         while self.agenda:
             at, _order, act = heapq.heappop(self.agenda)
             yield at
@@ -68,12 +68,12 @@ class DiarySeeder:
         # The counter breaks ties, so the heap never compares two callables.
         heapq.heappush(self.agenda, (at, self.count, act))
 
-    def _get_entry_datetime(self, raw: dict[str, Any], days: int) -> datetime:
+    def _get_diary_entry_datetime(self, raw: dict[str, Any], days: int) -> datetime:
         """Return the time of a diary entry, or 17:40 the given number of days later."""
         day = get_demo_date(self.stage.today, raw["day"] + days)
         return datetime.combine(day, time(17, 40) if days else time.fromisoformat(raw["time"]), tzinfo=ZONE)
 
-    def _write_entry(self, raw: dict[str, Any], index: int, now: datetime) -> None:
+    def _write_diary_entry(self, raw: dict[str, Any], index: int, now: datetime) -> None:
         day = now.date()
         due = day + timedelta(days=raw["due"]) if "due" in raw else None
         note = DiaryInput(
@@ -87,27 +87,27 @@ class DiarySeeder:
             settled=Resolution(raw["way"], whom=raw.get("whom", ""), due_on=due) if "way" in raw else None,
         )
         entry = diary.save_diary_entry(note=note, by=self.worker, now=now)
-        person = self._tag_oldest_resident(entry, now) if raw.get("tag") else None
+        person = self._tag_oldest_resident_in_diary(entry, now) if raw.get("tag") else None
         if "done" in raw:
             thing = entry.things.get(way=Way.WATCHED).uuid
             self._schedule_follow_up(raw, raw["done"], lambda then: self._mark_follow_up_done(entry, thing, then))
         if "looked" in raw:
             self._schedule_follow_up(raw, raw["looked"], lambda then: self._mark_follow_up_done(entry, None, then))
         for days, text in raw.get("add", ()):
-            self._schedule_follow_up(raw, days, lambda then, text=text: self._append_to_entry(entry, text, then))  # type: ignore[misc]
+            self._schedule_follow_up(raw, days, lambda then, text=text: self._append_to_diary_entry(entry, text, then))  # type: ignore[misc]
         if "voice" in raw:
-            self._create_voice_from_entry(raw, index, entry, person, now)
+            self._create_voice_from_diary_entry(raw, index, entry, person, now)
 
     def _schedule_follow_up(self, raw: dict[str, Any], days: int, act: Act) -> None:
-        self._schedule_action(self._get_entry_datetime(raw, days), act)
+        self._schedule_action(self._get_diary_entry_datetime(raw, days), act)
 
     def _mark_follow_up_done(self, entry: DiaryEntry, thing: uuid.UUID | None, now: datetime) -> None:
         diary.mark_diary_item_done(uuid=entry.uuid, thing=thing, by=self.worker, now=now)
 
-    def _append_to_entry(self, entry: DiaryEntry, text: str, now: datetime) -> None:
+    def _append_to_diary_entry(self, entry: DiaryEntry, text: str, now: datetime) -> None:
         diary.append_to_diary_entry(uuid=entry.uuid, text=text, by=self.worker, now=now)
 
-    def _tag_oldest_resident(self, entry: DiaryEntry, now: datetime) -> Person | None:
+    def _tag_oldest_resident_in_diary(self, entry: DiaryEntry, now: datetime) -> Person | None:
         """Tag in a diary entry the oldest resident of the flat visited, and return that person, if any."""
         people = list_residents_at_entry(entry, self.worker)[1][:1]
         if people:
@@ -115,7 +115,7 @@ class DiarySeeder:
             self.stage.done += 1
         return people[0] if people else None
 
-    def _create_voice_from_entry(
+    def _create_voice_from_diary_entry(
         self, raw: dict[str, Any], index: int, entry: DiaryEntry, person: Person | None, now: datetime
     ) -> None:
         """Create a resident's report (voice) from a diary entry; schedule its answer or matter for the next day."""
@@ -137,9 +137,9 @@ class DiarySeeder:
                 lambda then: intake.answer_voice_directly(number=number, text=raw["answer"], by=self.worker, now=then),
             )
         elif "title" in raw:
-            self._schedule_follow_up(raw, 1, lambda then: self._open_property_matter(raw, number, then))
+            self._schedule_follow_up(raw, 1, lambda then: self._open_matter_for_property_company(raw, number, then))
 
-    def _open_property_matter(self, raw: dict[str, Any], number: str, now: datetime) -> None:
+    def _open_matter_for_property_company(self, raw: dict[str, Any], number: str, now: datetime) -> None:
         company = self.stage.cast.groups[f"{self.community}:property"]
         matters.open_matter(
             number=number,

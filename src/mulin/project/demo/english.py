@@ -69,7 +69,7 @@ def add_subtitles(page: str) -> str:
     """Replace the demo's Chinese texts with English in the text nodes of an HTML page."""
     pattern, english = _compile_subtitles()
 
-    def join_phrases(found: re.Match[str]) -> str:
+    def translate_phrase_across_tags(found: re.Match[str]) -> str:
         return english.get(MARKUP.sub("", found[0]), found[0])
 
     def translate_truncated_text(found: re.Match[str]) -> str:
@@ -79,7 +79,7 @@ def add_subtitles(page: str) -> str:
     def translate_text_node(text: str) -> str:
         return pattern.sub(lambda found: english[found[0]], SHORTENED.sub(translate_truncated_text, text))
 
-    parts = MARKUP.split(PHRASES.sub(join_phrases, page))
+    parts = MARKUP.split(PHRASES.sub(translate_phrase_across_tags, page))
     parts[::2] = [translate_text_node(text) if CHINESE.search(text) else text for text in parts[::2]]
     return "".join(parts)
 

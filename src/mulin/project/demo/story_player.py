@@ -24,16 +24,16 @@ class StoryPlayer(StorySteps):
     def run_story(self) -> Iterator[datetime]:
         """Yield the time of each story event, and perform the event when resumed."""
         for beat in schedule_story_events(self.story, self.stage.today):
-            at = self._delay_past_assessment_window(beat.at) if beat.step and beat.step.do == "silence" else beat.at
+            at = self._delay_past_rating_period(beat.at) if beat.step and beat.step.do == "silence" else beat.at
             yield at
             self.now = at
-            self._perform_event(beat)
+            self._perform_story_event(beat)
 
-    def _delay_past_assessment_window(self, planned: datetime) -> datetime:
+    def _delay_past_rating_period(self, planned: datetime) -> datetime:
         """Delay a demo event until a day after residents' time to rate a matter ends; holidays can extend it."""
         return max(planned, self.held.window_ends + timedelta(days=1)) if self.held.window_ends else planned
 
-    def _perform_event(self, beat: StoryEvent) -> None:
+    def _perform_story_event(self, beat: StoryEvent) -> None:
         if beat.what == "voice":
             self._record_voice(beat.voice)
         elif beat.what == "open":

@@ -237,7 +237,7 @@ class StorySteps:
             )
         )
 
-    def _choose_assessment_recorder(self, who: int, how: str) -> Viewer:
+    def _choose_who_records_rating(self, who: int, how: str) -> Viewer:
         """Return the user who records a resident's rating of how a matter was handled.
 
         This is the resident if the receipt is used. Otherwise it is the call-back worker if the committee or
@@ -259,7 +259,7 @@ class StorySteps:
                 solved=step.fact["solved"],
                 satisfied=step.fact["satisfied"],
                 how=how,
-                by=self._choose_assessment_recorder(who, how),
+                by=self._choose_who_records_rating(who, how),
                 now=self.now,
                 comment=step.text("comment"),
                 for_unit=True,

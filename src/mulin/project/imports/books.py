@@ -58,14 +58,14 @@ class BooksImport:
         ended = copies.filter(state__in=ENDED_STATES).values_list("home", "item__key", "state").annotate(Count("pk"))
         self._ended = Counter({(home, key, state): count for home, key, state, count in ended})
         self._listed_before, self._changing = set(self._there), []
-        self._row_numbers = self._find_false_barcodes(sheet, mapped)
-        plan = validate_import_rows(sheet, BOOKS, mapped, self._plan_book_row, progress)
+        self._row_numbers = self._find_row_numbers_in_barcodes(sheet, mapped)
+        plan = validate_import_rows(sheet, BOOKS, mapped, self._plan_book_row_import, progress)
         if self._row_numbers:
             said = _("“%(column)s”只是这份表的行号，没有当作条码。这些书会得到新的条码，过后打印标签。")
             plan.notes.append(said % {"column": sheet.head[mapped["barcode"]]})
         return plan
 
-    def _find_false_barcodes(self, sheet: Sheet, mapped: Mapped) -> set[str]:
+    def _find_row_numbers_in_barcodes(self, sheet: Sheet, mapped: Mapped) -> set[str]:
         """Return barcode values that are only row numbers from 1: too short, or already used by other books."""
         lines = reversed(sheet.lines) if "barcode" in mapped else ()  # of two rows with one number, the first has it
         cells = ((line.cells[mapped["barcode"]], line.cells[mapped["title"]]) for line in lines)
@@ -92,7 +92,7 @@ class BooksImport:
             raise Wrong("station", said % {"names": names})
         return found[0]
 
-    def _plan_book_row(self, row: ImportRow) -> str:
+    def _plan_book_row_import(self, row: ImportRow) -> str:
         facts = ItemDetails(
             title=row.parse_field("title", "", _parse_book_title, row.text("title")),
             author=row.parse_field("author", "", _clean_limited_text, row.text("author"), 120),
@@ -110,16 +110,18 @@ class BooksImport:
         if code and code != facts.isbn:  # some lists call the ISBN the barcode
             if count != 1:
                 raise Wrong("count", _("一个条码只能登记一件。有好几件，条码请空着。"))
-            return self._plan_barcoded_copy(NewCopy(facts, station, code, row.text(ENDED) or Copy.State.KEPT), row)
+            return self._plan_barcoded_book_import(
+                NewCopy(facts, station, code, row.text(ENDED) or Copy.State.KEPT), row
+            )
         if row.text(ENDED):
-            return self._plan_ended_copies(NewCopy(facts, station, state=row.text(ENDED)), count, row)
+            return self._plan_lost_or_withdrawn_copies(NewCopy(facts, station, state=row.text(ENDED)), count, row)
         known = (station.pk, facts.compute_key(station))
         new = max(0, count - self._there[known])
         self._there[known] -= count - new
         self._lines += [NewCopy(facts, station)] * new
         return "new" if new else "same"
 
-    def _plan_ended_copies(self, line: NewCopy, count: int, row: ImportRow) -> str:
+    def _plan_lost_or_withdrawn_copies(self, line: NewCopy, count: int, row: ImportRow) -> str:
         """Plan the import of a row of book copies without barcodes that are lost, withdrawn or broken."""
         if count > 1 and _PARTIAL_COUNT.search(row.text(ENDED_WORDS)):
             said = _("“%(text)s”说的是其中几册。请把这几册另写一行。")
@@ -145,7 +147,7 @@ class BooksImport:
         self._changing.append((copy, line.state))
         return "changed"
 
-    def _plan_barcoded_copy(self, line: NewCopy, row: ImportRow) -> str:
+    def _plan_barcoded_book_import(self, line: NewCopy, row: ImportRow) -> str:
         known = (line.station.pk, line.barcode)
         title, earlier = self._labelled.get(known, ("", 0))
         if earlier:

@@ -110,9 +110,9 @@ class _CareImport(ABC):
         """Validate every row and return the import plan, with all problems found."""
         self._rows, self._taken, self._ending = [], set(), []
         self._residents = ResidentIndex(self._reader.scan_whole_list(sheet, mapped))
-        return validate_import_rows(sheet, self.fields, mapped, self._plan_care_row, progress)
+        return validate_import_rows(sheet, self.fields, mapped, self._plan_care_row_import, progress)
 
-    def _plan_care_row(self, row: ImportRow) -> str:
+    def _plan_care_row_import(self, row: ImportRow) -> str:
         if not row.text(ENDED):
             return self._validate_and_queue_row(row)
         for code in row.faults.keys() - {one.code for one in PEOPLE}:  # only the person's identity matters now

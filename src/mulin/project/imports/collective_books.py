@@ -51,10 +51,10 @@ class OwnerResolver:
             There are none, or several, or the user may not keep them.
         """
         if text not in self._found:
-            self._found[text] = self._search_owner_books(collapse_whitespace(text))
+            self._found[text] = self._find_owning_collectives_accounts(collapse_whitespace(text))
         return self._found[text]
 
-    def _search_owner_books(self, text: str) -> Books:
+    def _find_owning_collectives_accounts(self, text: str) -> Books:
         found = [one for one in self._all if text and one.group.name_key == build_name_key(text)]
         if not found:
             place = self._atlas.find_place_by_name(text) if text else self._community

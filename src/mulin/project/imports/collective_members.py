@@ -187,7 +187,7 @@ class StakesImport(CollectiveImport):
         require(len(found) < 2, _("同名的不止一位，请写门牌。"))
         return found[0] if found else None
 
-    def _build_stake(self, row: ImportRow, books: Books) -> Stake:
+    def _build_collective_member_stake(self, row: ImportRow, books: Books) -> Stake:
         person = row.parse_field("name", None, self._find_resident, row, books)
         name = (
             person.name
@@ -219,7 +219,7 @@ class StakesImport(CollectiveImport):
 
     def validate_and_queue_row(self, row: ImportRow, books: Books) -> str:
         """Validate one member row and queue it for writing; return its outcome."""
-        stake = self._build_stake(row, books)
+        stake = self._build_collective_member_stake(row, books)
         if row.faults:
             return ""
         if books not in self.payees:

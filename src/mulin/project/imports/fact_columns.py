@@ -42,7 +42,7 @@ class FactColumnFinder:
         field = ImportField(fact.key, fact.headings[0], fact.headings, others=RELATIVES, personal=True)
         owners = {
             column: ColumnOwner.UNSURE
-            if owner is ColumnOwner.OWN and self._may_describe_contact(fact, column)
+            if owner is ColumnOwner.OWN and self._may_describe_emergency_contact(fact, column)
             else owner
             for column, owner in self._heads.find_column_owners(field, draft.mapped["name"]).items()
             if column not in self._taken and any(line.cells[column].text for line in draft.sheet.lines)
@@ -52,19 +52,19 @@ class FactColumnFinder:
             unsure = [column for column, owner in owners.items() if owner in {ColumnOwner.LIKELY, ColumnOwner.UNSURE}][
                 :1
             ]
-            own = [column for column in unsure if self._confirm_column_owner(column, owners[column])]
+            own = [column for column in unsure if self._confirm_column_describes_resident(column, owners[column])]
         found = own if several else own[:1]
         self._taken.update(found)
         return found
 
-    def _may_describe_contact(self, fact: Fact, column: int) -> bool:
+    def _may_describe_emergency_contact(self, fact: Fact, column: int) -> bool:
         """Return whether a sex or relation column closely follows an emergency contact and may be about them."""
         if fact.key not in {"sex", "relation"} or "户主" in self._heads.keys[column]:
             return False
         near = range(max(self._draft.mapped["name"] + 1, column - 3), column)
         return any(is_contact_role(role) for at, role in self._heads.people.roles.items() if at in near)
 
-    def _confirm_column_owner(self, column: int, owner: ColumnOwner) -> bool:
+    def _confirm_column_describes_resident(self, column: int, owner: ColumnOwner) -> bool:
         head = self._draft.sheet.head
         names = {"column": head[column], "subject": head[self._draft.mapped["name"]]}
         text = _("一行里写着几个人。“%(column)s”说的是“%(subject)s”这一位吗？") % names

@@ -173,7 +173,7 @@ class _CommunityPlanner:
             else:
                 self._draft.set_text(line, PLANNED, json.dumps([home.estate, home.number, name, home.unit, home.door]))
                 planned[key].append(home)
-        self._add_tree_to_preview(names, {key: homes for key, homes in planned.items() if key in new})
+        self._add_new_buildings_to_preview(names, {key: homes for key, homes in planned.items() if key in new})
 
     def _ask_for_community(self, name: str, text: str, choices: list[tuple[str, str]], **more: str) -> str:
         said = _("%(place)s：%(text)s") % {"place": self._community.title, "text": text}
@@ -272,7 +272,7 @@ class _CommunityPlanner:
         )
         return self._draft.ask_question(question) == "create"
 
-    def _add_tree_to_preview(
+    def _add_new_buildings_to_preview(
         self, names: dict[tuple[str, str], str], planned: dict[tuple[str, str], list[ParsedHome]]
     ) -> None:
         by_estate: dict[str, list[tuple[str, str, int, int]]] = defaultdict(list)

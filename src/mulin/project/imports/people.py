@@ -151,7 +151,7 @@ class PeopleImport:
             names = {build_name_key(line.cells[mapped["name"]].text) for line in sheet.lines}
             further.load_people(numbered.union(residents.find_ids_by_name(names)))
         self._foreign_numbers = residents.find_foreign_numbers(self._reader.numbered)
-        self._grids, take = GridAssignments(), partial(self._plan_resident_row, residents, further)
+        self._grids, take = GridAssignments(), partial(self._plan_resident_row_import, residents, further)
         plan = validate_import_rows(
             sheet, PEOPLE, mapped, lambda row: self._grids.accept_row_grid(row, take(row)), progress
         )
@@ -169,7 +169,7 @@ class PeopleImport:
             return replace(someone, number="")
         return someone
 
-    def _plan_resident_row(self, residents: ResidentIndex, further: StoredDetails, row: ImportRow) -> str:
+    def _plan_resident_row_import(self, residents: ResidentIndex, further: StoredDetails, row: ImportRow) -> str:
         someone = self._read_row_person(row)
         if someone is None:
             return ""
@@ -179,7 +179,7 @@ class PeopleImport:
             said
         ):
             raise Wrong("name", _("名单里有几位%(name)s。请写出生年份、门牌或电话。") % {"name": someone.name})
-        leaving = self._read_departure(row)
+        leaving = self._read_move_out_or_death(row)
         further.require_unique_number(row)
         answer = match_resident_by_number(residents, further, row, said, gone=leaving is not None)
         if answer.why is MatchDoubt.UNASKED and answer.ask[0].pk in self._taken:  # that person has another row
@@ -211,10 +211,10 @@ class PeopleImport:
             raise Wrong("community", elsewhere)
         self._taken.add(known.pk)
         if leaving:
-            return self._plan_departure(row, residents.get_surviving_record(known), someone.name, leaving)
+            return self._plan_move_out_or_death(row, residents.get_surviving_record(known), someone.name, leaving)
         return self._plan_resident_update(residents, further, row, someone, known)
 
-    def _read_departure(self, row: ImportRow) -> _Departure | None:
+    def _read_move_out_or_death(self, row: ImportRow) -> _Departure | None:
         """Read whether and when a row says that the resident left or died."""
         if not row.text(ENDED):
             return None
@@ -228,7 +228,7 @@ class PeopleImport:
             raise Wrong("name", _("离开的日子“%(text)s”不对，请核对。") % {"text": row.text(ENDED_ON)[:20]})
         return _Departure(day, day_unknown=False, died=died)
 
-    def _plan_departure(self, row: ImportRow, known: RegisteredPerson, name: str, leaving: _Departure) -> str:
+    def _plan_move_out_or_death(self, row: ImportRow, known: RegisteredPerson, name: str, leaving: _Departure) -> str:
         """Queue a registered resident's departure, changing nothing else in the record."""
         if known.left:
             return "same"

@@ -102,7 +102,7 @@ class PersonRowParser:
                     collapse_whitespace(line.cells[mapped["source_key"]].text).removesuffix(".0")
                 ] = name
         if self.atlas.has_doors_without_entrance:
-            self._note_entrances(sheet, mapped)
+            self._collect_building_entrances(sheet, mapped)
         telling = [mapped[code] for code in ("door", "building", "birth_year", "id_card") if code in mapped]
         bare = not any(line.cells[index].text for line in sheet.lines for index in telling)
         listed, often = ImportedListIndex(names, bare=bare), Counter(names)
@@ -119,7 +119,7 @@ class PersonRowParser:
                     listed.add(someone.said)
         return listed
 
-    def _note_entrances(self, sheet: Sheet, mapped: Mapped) -> None:
+    def _collect_building_entrances(self, sheet: Sheet, mapped: Mapped) -> None:
         fields = [one for one in PEOPLE if one.code in ADDRESS_FIELDS and one.code in mapped]
         columns = ([line.cells[mapped[one.code]] for line in sheet.lines] for one in fields)
         for cells in dict.fromkeys(zip(*columns, strict=True)):

@@ -141,10 +141,12 @@ class PlaceIndex:
         parent = community
         if estate:
             is_hamlet = not address.has_numbered_entrances(name) and community.kind == Kind.VILLAGE
-            parent = self._plan_place(community, Kind.HAMLET if is_hamlet else Kind.COMPOUND, estate, "")
-        return self._find_door(self._plan_place(parent, Kind.BUILDING, name, written.building), written, "door")
+            parent = self._get_or_plan_unsaved_place(community, Kind.HAMLET if is_hamlet else Kind.COMPOUND, estate, "")
+        return self._find_door(
+            self._get_or_plan_unsaved_place(parent, Kind.BUILDING, name, written.building), written, "door"
+        )
 
-    def _plan_place(self, parent: Place, kind: Kind, name: str, code: str) -> Place:
+    def _get_or_plan_unsaved_place(self, parent: Place, kind: Kind, name: str, code: str) -> Place:
         if parent.path not in self._children:
             below = (one for one in self.by_path.values() if one.kind != Kind.DOOR and one.path != parent.path)
             self._children[parent.path] = {

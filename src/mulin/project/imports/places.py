@@ -88,7 +88,7 @@ class PlacesImport:
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
         self._new, self._changed, self._seen = [], [], set()
-        return validate_import_rows(sheet, PLACES, mapped, self._plan_place_row, progress)
+        return validate_import_rows(sheet, PLACES, mapped, self._plan_place_row_import, progress)
 
     def _find_parent_place(self, kind: Kind, text: str) -> Place | None:
         if text:
@@ -114,7 +114,7 @@ class PlacesImport:
         validate_place_level(parent.kind if parent else None, kind)
         return parent
 
-    def _plan_place_row(self, row: ImportRow) -> str:
+    def _plan_place_row_import(self, row: ImportRow) -> str:
         name = row.parse_field("name", "", clean_place_name, row.text("name"), LONGEST_NAME)
         point = row.parse_field("lat", None, parse_coordinates, row.text("lat"), row.text("lon"), self._coordinates)
         lon, lat = point or (None, None)

@@ -94,15 +94,15 @@ class StoredDetails:
         self.load_people([key])
         person, may = self._people.get(key), self._reader.can(SENSITIVE, path)
         number = row.text(NUMBER) if may and not self._numbers.get(key) else ""
-        particulars = tuple(self._compare_particulars(row, person, who, may=may))
-        marks = tuple(self._compare_marks(row, person, who, path)) if may else ()
+        particulars = tuple(self._compare_personal_details(row, person, who, may=may))
+        marks = tuple(self._compare_resident_marks(row, person, who, path)) if may else ()
         if number and person:
             row.note_change(who, _("身份证号"), "", _("加密保存"))
         if number:
             self._numbers[key] = number
         return DetailChanges(particulars, number, marks)
 
-    def _compare_particulars(
+    def _compare_personal_details(
         self, row: ImportRow, person: Person | None, who: str, *, may: bool
     ) -> Iterator[tuple[str, str | date]]:
         said: dict[str, str | date] = {name: row.text(name) for name in PARTICULARS if row.text(name)}
@@ -137,7 +137,7 @@ class StoredDetails:
         except Refusal as refusal:
             raise Wrong("birth_year" if row.text("birth_year") else "id_card", str(refusal)) from refusal
 
-    def _compare_marks(self, row: ImportRow, person: Person | None, who: str, path: str) -> Iterator[Mark]:
+    def _compare_resident_marks(self, row: ImportRow, person: Person | None, who: str, path: str) -> Iterator[Mark]:
         for said in load_imported_marks(row.text(MARKS)):
             kind = next((one for one in self._kinds if one.name == said.name and path.startswith(one.place_path)), None)
             if kind is None:
@@ -145,7 +145,7 @@ class StoredDetails:
                 continue
             hers = [mark for mark in self._marks.get(person.pk, ()) if mark.kind == kind.code] if person else []
             running = next((mark for mark in hers if (mark.ends_on or self._today) >= self._today), None)
-            mark = self._build_mark(said, kind, running)
+            mark = self._build_resident_mark(said, kind, running)
             if mark is None or any(_get_mark_values(mark) == _get_mark_values(one) for one in hers):
                 continue
             set_mark_checked(mark, kind, self._by, self._today)
@@ -154,7 +154,7 @@ class StoredDetails:
                 self._shown["marks"] += [person] * bool(running)
             yield mark
 
-    def _build_mark(self, said: ImportedMark, kind: MarkKind, running: Mark | None) -> Mark | None:
+    def _build_resident_mark(self, said: ImportedMark, kind: MarkKind, running: Mark | None) -> Mark | None:
         """Return a resident's status tag (mark) updated from the list, or a new one; unlisted values are kept."""
         if running is None and not said.holds:
             return None

@@ -93,7 +93,7 @@ class UnitsImport:
         self._listed_names, self._row_numbers = set(names.values()), find_row_numbers(names)
         stored = {key: group.name_key for key, group in self._by_key.items() if key in self._row_numbers}
         self._another_list = compare_names_by_number(names, stored).is_another_list
-        return validate_import_rows(sheet, UNITS, mapped, self._plan_unit_row, progress)
+        return validate_import_rows(sheet, UNITS, mapped, self._plan_unit_row_import, progress)
 
     def _resolve_unit_place(self, text: str) -> Place:
         if text:
@@ -115,7 +115,7 @@ class UnitsImport:
         if self._by.ref != SYSTEM.ref and not self._by.can("places.edit", place.path):
             raise Wrong("community", _("%(name)s不归您登记。") % {"name": place.title})
 
-    def _plan_unit_row(self, row: ImportRow) -> str:
+    def _plan_unit_row_import(self, row: ImportRow) -> str:
         kind = row.parse_field("kind", None, _parse_unit_kind, row.text("kind"))
         name = row.parse_field("name", "", clean_place_name, row.text("name"), LONGEST_NAME)
         phone = row.parse_field("phone", "", phones.clean_phone_number, row.text("phone"), self._phones)

@@ -194,7 +194,7 @@ class VoicesImport:
         intake.clean_heard_time(heard, self._now)
         return heard
 
-    def _number_identical_row(self, row: ImportRow) -> int:
+    def _get_ordinal_among_identical_rows(self, row: ImportRow) -> int:
         """Return a row's ordinal among identical rows; rows with the very same second count as one."""
         said = row.text("time") or row.text("day")
         earlier = self._alike[_build_similarity_key(row.texts)]
@@ -225,7 +225,7 @@ class VoicesImport:
             "community", None, self._whereabouts.resolve_location, *map(row.text, ("community", "where", "door"))
         )
         row.parse_field("phone", None, refuse_identity_number, row.text("phone"))
-        nth = self._number_identical_row(row)
+        nth = self._get_ordinal_among_identical_rows(row)
         if row.faults or found is None:
             return ""
         place, where = found

@@ -42,9 +42,9 @@ class SheetHeadings:
                 )
                 anothers = not role and not hers and is_other_persons_column(self.names, column, field.others)
                 owners[column] = ColumnOwner.OTHER if anothers else owner
-        return dict(sorted(owners.items(), key=lambda item: self._rank_column(field, *item)))
+        return dict(sorted(owners.items(), key=lambda item: self._rank_column_for_field(field, *item)))
 
-    def _rank_column(self, field: ImportField, column: int, owner: ColumnOwner) -> tuple[int, int]:
+    def _rank_column_for_field(self, field: ImportField, column: int, owner: ColumnOwner) -> tuple[int, int]:
         key = self.keys[column]
         return owner.value, field.keys.index(key) if key in field.keys else len(field.keys)
 
@@ -52,14 +52,14 @@ class SheetHeadings:
         """Return the best column for a personal field of the people whom the rows are about; several if tied."""
         owners = self.find_column_owners(field, subject).items()
         ranks = {
-            column: self._rank_column(field, column, one)
+            column: self._rank_column_for_field(field, column, one)
             for column, one in owners
             if one in {ColumnOwner.OWN, ColumnOwner.LIKELY}
         }
         best = min(ranks.values(), default=None)
-        return self._prefer_unqualified_heading([column for column, rank in ranks.items() if rank == best])
+        return self._prefer_heading_without_brackets([column for column, rank in ranks.items() if rank == best])
 
-    def _prefer_unqualified_heading(self, columns: list[int]) -> list[int]:
+    def _prefer_heading_without_brackets(self, columns: list[int]) -> list[int]:
         plain = [
             index for index in columns if all("填" in aside for aside in BRACKETED_TEXT.findall(self.names[index]))
         ]
@@ -68,10 +68,10 @@ class SheetHeadings:
     def _find_columns_by_heading(self, field: ImportField, names: Sequence[str], taken: Collection[int]) -> list[int]:
         for wanted in [names] if field.alone else [(name,) for name in names]:
             if columns := [index for index in self.find_columns_named(field, wanted) if index not in taken]:
-                return self._prefer_unqualified_heading(columns)
+                return self._prefer_heading_without_brackets(columns)
         return []
 
-    def _find_subject_columns(self, columns: list[int]) -> list[int]:
+    def _find_main_person_name_columns(self, columns: list[int]) -> list[int]:
         """Return the columns that may name the row's person; beside a household head's column, either may."""
         roles = self.people.roles
         subjects = [column for column, role in roles.items() if is_subject_role(role)]
@@ -97,7 +97,7 @@ class SheetHeadings:
                 ]
             else:
                 columns = self._find_columns_by_heading(field, field.keys, taken)
-            if columns := self._find_subject_columns(columns) if field.person else columns:
+            if columns := self._find_main_person_name_columns(columns) if field.person else columns:
                 found[field.code] = columns
                 taken.update(columns)
         for field in fields:

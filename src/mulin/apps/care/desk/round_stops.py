@@ -125,7 +125,7 @@ def _build_outcome_columns(request: Request, row: Round) -> list[Column]:
         query["stop"], query["outcome"] = str(line.stop.uuid), "" if line.is_done else outcome
         return Cell(_("撤回") if line.is_done else label, post=f"{request.path}?{query.urlencode()}")
 
-    def build_assess_cell(line: StopRow) -> Cell:
+    def build_assessment_link_cell(line: StopRow) -> Cell:
         if line.is_done or line.assessed:
             return Cell()
         return Cell(_("登记帮扶需求"), href=f"{request.path}?assess={line.stop.uuid}", style="button")
@@ -136,7 +136,7 @@ def _build_outcome_columns(request: Request, row: Round) -> list[Column]:
     build = partial(Column, exported=False)
     is_pairing = row.kind == Round.Kind.PAIRING
     return [
-        build(_("评估"), build_assess_cell) if is_pairing else build(_("电话"), build_phone_cell),
+        build(_("评估"), build_assessment_link_cell) if is_pairing else build(_("电话"), build_phone_cell),
         *(build(label, partial(build_cell, outcome, label)) for outcome, label in OUTCOMES[row.kind].items()),
     ]
 

@@ -39,7 +39,7 @@ class SignUpTarget:
         """Return the path of the activity's community or street."""
         return self.activity.place_path
 
-    def _select_rows(self) -> QuerySet[SignUp]:
+    def _select_sign_ups(self) -> QuerySet[SignUp]:
         return self.activity.sign_ups.filter(occasion=self.occasion).order_by("pk")
 
     def _build_action_arguments(self) -> dict[str, Any]:
@@ -47,7 +47,7 @@ class SignUpTarget:
 
     def list_members(self) -> list[SignUpListMember]:
         """Return every sign-up on the list, including cancelled ones."""
-        rows = self._select_rows().select_related("person")
+        rows = self._select_sign_ups().select_related("person")
         return [SignUpListMember(row.person, row.who, row.line_key, row.state in ACTIVE) for row in rows]
 
     def add_party(self, party: Sequence[Person | GuestDetails], line_key: str, options: Mapping[str, Any]) -> None:  # noqa: ARG002
@@ -56,11 +56,11 @@ class SignUpTarget:
             codes = sign_ups.sign_up_helpers(order=self.occasion.order, people=party, **self._build_action_arguments())
         else:
             codes = sign_ups.sign_up_parties(parties=[party], namesake=True, **self._build_action_arguments())
-        self._select_rows().filter(code__in=codes).update(line_key=line_key)
+        self._select_sign_ups().filter(code__in=codes).update(line_key=line_key)
 
     def remove_party(self, line_key: str) -> None:
         """Cancel a pasted line's sign-ups and forget the line, so that it counts as new if pasted again."""
-        rows = self._select_rows().filter(line_key=line_key)
+        rows = self._select_sign_ups().filter(line_key=line_key)
         for code in dict.fromkeys(rows.values_list("code", flat=True)):
             sign_ups.cancel_sign_up(code=code, **self._build_action_arguments())
         rows.update(line_key="")

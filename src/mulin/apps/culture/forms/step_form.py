@@ -49,7 +49,7 @@ class NameResolver:
         self.searches = viewer.can_somewhere("people.read")
 
     @cached_property
-    def _findable_people(self) -> list[Person]:
+    def _people_viewer_may_find(self) -> list[Person]:
         found = Q(household__people__uuid=self.viewer.person) if self.viewer.person else Q(pk__in=[])
         if self.runs and (row := self.activity):
             both = [one for one in (row, row.parent) if one]
@@ -76,7 +76,7 @@ class NameResolver:
                 return found[0] if len(found) == 1 else people.get_person_by_typed_name(typed, self.viewer)
         if name and phone:
             return GuestDetails(name, phone)
-        near = [person for person in self._findable_people if person.name_key == build_name_key(typed)]
+        near = [person for person in self._people_viewer_may_find if person.name_key == build_name_key(typed)]
         require(len(near) < 2, _("有几位都叫%(name)s，请改写邻里卡的卡号。") % {"name": typed[:60]})
         if near:
             return near[0]

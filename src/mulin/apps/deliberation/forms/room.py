@@ -145,17 +145,17 @@ class VoteCountForm(ActForm):
         """Build a `ChannelCount` for each voting method that has a figure."""
         data = self.cleaned_data
 
-        def get_figure(channel: str, name: str) -> int:
+        def get_entered_vote_count(channel: str, name: str) -> int:
             return data.get(f"{channel}_{name}") or 0
 
         data["counts"] = [
             ChannelCount(
                 channel,
-                yes=get_figure(channel, "yes"),
-                no=get_figure(channel, "no"),
-                abstain=get_figure(channel, "abstain"),
-                invalid=get_figure(channel, "invalid"),
-                issued=None if channel == "hand" else get_figure(channel, "issued"),
+                yes=get_entered_vote_count(channel, "yes"),
+                no=get_entered_vote_count(channel, "no"),
+                abstain=get_entered_vote_count(channel, "abstain"),
+                invalid=get_entered_vote_count(channel, "invalid"),
+                issued=None if channel == "hand" else get_entered_vote_count(channel, "issued"),
             )
             for channel in CHANNELS
             if any(data.get(f"{channel}_{name}") is not None for name in COUNT_FIELD_LABELS)

@@ -60,14 +60,14 @@ def _extract_times(line: str) -> tuple[str, list[tuple[time, bool]]]:
     """Return a line without its times, and each time with whether it is marked as a departure."""
     times = []
 
-    def collect_time(found: re.Match[str]) -> str:
+    def collect_matched_clock_time(found: re.Match[str]) -> str:
         read = parsing.match_time_of_day(found["clock"].lower())
         if read is None:
             return found[0]
         times.append((read.time.replace(second=0), bool(found["leaves"] or found["left"])))
         return " "
 
-    return _TIME.sub(collect_time, _DAY.sub(" ", line)), times
+    return _TIME.sub(collect_matched_clock_time, _DAY.sub(" ", line)), times
 
 
 def _is_line_fully_parsed(door: str, times: list[tuple[time, bool]]) -> bool:

@@ -87,7 +87,7 @@ def _build_entry_actions(request: Request, entry: DiaryEntry, now: datetime) -> 
 
     recorded = DiaryRecording.objects.filter(entry=entry)
 
-    def record_resolution(form: ResolutionForm) -> None:
+    def record_issue_resolution(form: ResolutionForm) -> None:
         data = form.cleaned_data
         actions.record_diary_resolution(
             settled=Resolution(data["way"], data["what"], data["whom"], data["due_on"]), key=data["key"], **own
@@ -124,7 +124,7 @@ def _build_entry_actions(request: Request, entry: DiaryEntry, now: datetime) -> 
         ),
         "settle": Action(
             _("登记处理情况"),
-            record_resolution,
+            record_issue_resolution,
             ResolutionForm,
             note=_("限期督办的，到期会出现在您的待办里。"),
             icon="check",

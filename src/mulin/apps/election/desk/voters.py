@@ -150,7 +150,7 @@ def _build_voters_listing(desk: ElectionDesk, **common: Any) -> Listing:
 def _build_objections_listing(desk: ElectionDesk, **common: Any) -> Listing:
     state = desk.file.state
 
-    def build_state_cell(row: Objection) -> Cell:
+    def build_objection_state_cell(row: Objection) -> Cell:
         upheld = state.objections[row.order - 1].upheld
         if upheld is None:
             return Cell(_("待处理"), style="state state--waiting")
@@ -164,7 +164,7 @@ def _build_objections_listing(desk: ElectionDesk, **common: Any) -> Listing:
             Column(_("申诉内容"), lambda row: Cell(row.text.text, note=_("第 %(n)s 件") % {"n": row.order})),
             Column(_("申诉人"), "person__name"),
             Column(_("收到日期"), "on", sort="on"),
-            Column(_("状态"), build_state_cell),
+            Column(_("状态"), build_objection_state_cell),
             Column(_("理由"), "ruling__text"),
             Column(_("电话"), lambda row: build_call_cell(row.person, desk.request.viewer), exported=False),
         ],

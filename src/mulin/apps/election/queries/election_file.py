@@ -74,11 +74,11 @@ class ElectionFile:
             if bearers[build_name_key(one.name)] == 1 or one.proposer == Candidate.Proposer.BALLOT
         }
 
-        def find_key(name: str) -> str:
+        def find_candidate_key_for_write_in(name: str) -> str:
             joined = vote.joined.get(compute_spelling_digest(name)) if vote.joined else None
             return joined or keys.get(build_name_key(name), WRITE_IN_PREFIX + build_name_key(name))
 
-        return find_key
+        return find_candidate_key_for_write_in
 
     @cached_property
     def pledges(self) -> dict[int, list[Pledge]]:

@@ -263,14 +263,14 @@ def show_map_quality(request: Request) -> HttpResponse:
 
     placing = [Column(_("操作"), build_positioning_link_cell, exported=False)] if known else []
 
-    def build_fault_cell(fault: Any) -> Cell:
+    def build_map_problem_location_cell(fault: Any) -> Cell:
         return _build_facility_link_cell(fault.facility) if fault.facility else build_place_cell(places[fault.path])
 
     tables: dict[str, tuple[Any, list[Column]]] = {
         "": (
             faults,
             [
-                Column(gettext_lazy("位置"), build_fault_cell),
+                Column(gettext_lazy("位置"), build_map_problem_location_cell),
                 Column(gettext_lazy("问题"), lambda fault: Cell(fault.what, style="wraps")),
             ],
         ),

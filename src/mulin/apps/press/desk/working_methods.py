@@ -75,7 +75,7 @@ def list_staff_methods(request: Request) -> HttpResponse:
     """List the working methods written or copied at the viewer's places, and offer the import."""
     viewer = request.viewer
 
-    def import_uploaded_method(form: MethodImportForm) -> str:
+    def import_uploaded_working_method(form: MethodImportForm) -> str:
         row = actions.import_method_file(
             data=form.cleaned_data["file"], place=form.cleaned_data["place"], by=viewer, now=timezone.now()
         )
@@ -83,7 +83,7 @@ def list_staff_methods(request: Request) -> HttpResponse:
 
     importing = Action(
         _("导入工作法"),
-        import_uploaded_method,
+        import_uploaded_working_method,
         partial(MethodImportForm, places=list_permitted_places(viewer, PUBLISH)),
         icon="upload",
         success=_("已导入。"),
@@ -121,7 +121,7 @@ def list_staff_methods(request: Request) -> HttpResponse:
 def start_working_method(request: Request) -> HttpResponse:
     """Show the form for a new working method and save it as a draft."""
 
-    def save_new_method(form: NewMethodForm) -> str:
+    def save_new_working_method(form: NewMethodForm) -> str:
         said = form.cleaned_data
         row = actions.create_method(
             card=form.to_method_card(), place=said["place"], by=request.viewer, now=timezone.now(), key=said["key"]
@@ -130,7 +130,7 @@ def start_working_method(request: Request) -> HttpResponse:
 
     action = Action(
         _("新建工作法"),
-        save_new_method,
+        save_new_working_method,
         partial(NewMethodForm, places=list_permitted_places(request.viewer, WRITE)),
         button=_("保存草稿"),
         note=_("草稿不公开。请写到别人照着就能做。"),
@@ -164,7 +164,7 @@ def _build_method_actions(viewer: Viewer, row: Method) -> dict[str, Action]:
     how: dict[str, Any] = {"number": row.thread.number, "by": viewer, "now": timezone.now()}
     publishes, shown = gate.has_permission(viewer, PUBLISH, row), row.state == rules.SHOWN
 
-    def save_method_changes(form: MethodForm) -> None:
+    def save_working_method_changes(form: MethodForm) -> None:
         actions.update_method(card=form.to_method_card(), based_on=form.cleaned_data["based_on"] or 0, **how)
         if form.cleaned_data.get("show"):
             actions.publish_method(**how)
@@ -177,7 +177,13 @@ def _build_method_actions(viewer: Viewer, row: Method) -> dict[str, Action]:
     note = _("这条工作法已经公开，修改随即可见。") if shown else _("草稿不公开。请写到别人照着就能做。")
     offered = {
         "edit": Action(
-            _("编辑"), save_method_changes, form, offered=not row.home, note=note, button=_("保存"), icon="pencil-line"
+            _("编辑"),
+            save_working_method_changes,
+            form,
+            offered=not row.home,
+            note=note,
+            button=_("保存"),
+            icon="pencil-line",
         )
     }
     if publishes:

@@ -62,7 +62,7 @@ def format_for_speech(text: str) -> str:
     '八点到十一点三十分，两次，百分之十二点二五，打幺幺零。'
     """
 
-    def spell_out_match(found: re.Match[str]) -> str:
+    def spell_out_matched_number(found: re.Match[str]) -> str:
         said = found[0]
         if found["code"]:
             return "报上的编号"
@@ -76,7 +76,7 @@ def format_for_speech(text: str) -> str:
 
     for written, said in SPEECH_REPLACEMENTS:
         text = re.sub(written, said, text)
-    return NUMBER.sub(spell_out_match, text)
+    return NUMBER.sub(spell_out_matched_number, text)
 
 
 def format_table_sentences(piece: ComposedPiece) -> list[str]:

@@ -168,9 +168,9 @@ def flatten_copy_tree(came_from: Mapping[str, str]) -> list[tuple[int, str]]:
     for name, above in came_from.items():
         below.setdefault(above if above in came_from else "", []).append(name)
 
-    def walk_copies(above: str, depth: int) -> Iterator[tuple[int, str]]:
+    def walk_working_method_copies(above: str, depth: int) -> Iterator[tuple[int, str]]:
         for name in below.get(above, ()):
             yield depth, name
-            yield from walk_copies(name, depth + 1)
+            yield from walk_working_method_copies(name, depth + 1)
 
-    return list(walk_copies("", 0))
+    return list(walk_working_method_copies("", 0))

@@ -130,13 +130,13 @@ def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
     here: Station = own_end if own_end and own_end in ends else ends[0]
     packs, listed = row.station in ends and not row.sent_at, reverse("sharing:boxes", args=[here.uuid])
 
-    def build_target_form(*sent: Any) -> BoxForm:
+    def build_box_destination_form(*sent: Any) -> BoxForm:
         form = BoxForm(*sent)
         form.set_queryset("target", stations.list_active_stations(to_local_date(now)))
         form.set_queryset("fill", None)
         return form
 
-    def send_or_receive(_form: object) -> str:
+    def dispatch_or_receive_box(_form: object) -> str:
         messages.success(
             request, describe_box_status(*boxes.send_or_receive_box(box=row, station=here, by=viewer, now=now))
         )
@@ -145,7 +145,7 @@ def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
     actions = {
         "move": Action(
             _("签收书箱") if row.sent_at else _("发出书箱"),
-            send_or_receive,
+            dispatch_or_receive_box,
             offered=own_end in ends and row.target is not None,
             success="",
             icon="send",
@@ -172,7 +172,7 @@ def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
         "target": Action(
             _("更改目的地"),
             lambda form: boxes.set_box_destination(box=row, target=form.cleaned_data["target"], by=viewer, now=now),
-            build_target_form,
+            build_box_destination_form,
             offered=row.station in ends,
             icon="route",
             note=_("由新的目的地签收。"),

@@ -129,7 +129,7 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
     is_reserved_by_date = not loan.item.is_book
     on_behalf_group = _("代借用人办理")
 
-    def hand_over(form: HandOverForm) -> None:
+    def hand_over_reserved_item(form: HandOverForm) -> None:
         data = form.cleaned_data
         lending.hand_over_reservation(copy=data["copy"], condition_note=data["look"], **action_kwargs)
 
@@ -148,7 +148,7 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
         ),
         "hand": Action(
             _("办理借出"),
-            hand_over,
+            hand_over_reserved_item,
             partial(_build_hand_over_form, loan),
             offered=loan.state == State.READY,
             note=_("交接记录只有借用点的管理员看得到。"),
@@ -199,7 +199,7 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
         day = format_short_date(lending.renew_loan(override=override, **action_kwargs).due_on)
         messages.success(request, _("%(thing)s现在可以借到%(day)s。") % {"thing": loan.item, "day": day})
 
-    def record_condition(form: ReturnConditionForm) -> None:
+    def record_returned_item_condition(form: ReturnConditionForm) -> None:
         data = form.cleaned_data
         lending.record_return_condition(
             condition_note=data["look"], photo=data["photo"], broken=data["broken"], **action_kwargs
@@ -208,7 +208,7 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
     return {
         "look": Action(
             _("办理归还") if is_out else _("登记验收情况"),
-            record_condition,
+            record_returned_item_condition,
             ReturnConditionForm,
             offered=bool(loan.copy_id) and loan.state in {State.OUT, State.BACK},
             note=_("验收记录和照片只有借用点的管理员看得到。"),

@@ -87,7 +87,7 @@ def _build_rule_action(viewer: Viewer, station: Station, now: datetime) -> Actio
             form.set_queryset("everywhere", None)
         return form
 
-    def set_rule(form: LendingRuleForm) -> None:
+    def save_lending_rule(form: LendingRuleForm) -> None:
         data = dict(form.cleaned_data)
         code = data.pop("barcode")
         items = {copy.item for copy in scanning.find_copies_by_code(code, station)}
@@ -95,7 +95,7 @@ def _build_rule_action(viewer: Viewer, station: Station, now: datetime) -> Actio
         stations_actions.set_lending_rule(station=station, item=next(iter(items), None), by=viewer, now=now, **data)
 
     note = _("规则记入公开台账，从生效日期起适用。")
-    return Action(_("新增借用规则"), set_rule, build_form, note=note, icon="plus")
+    return Action(_("新增借用规则"), save_lending_rule, build_form, note=note, icon="plus")
 
 
 def _list_rule_history(station: Station) -> list[TimelineItem]:

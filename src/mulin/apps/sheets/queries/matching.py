@@ -111,9 +111,9 @@ class _ResidentMatcher:
             return fitting or named, "masked"
         if written and not number:
             return named, "invalid"
-        return self._match_name(named, door, has_number=bool(number), masked=is_masked(name))
+        return self._disambiguate_residents_by_address(named, door, has_number=bool(number), masked=is_masked(name))
 
-    def _match_name(
+    def _disambiguate_residents_by_address(
         self, named: list[Person], door: str, *, has_number: bool, masked: bool
     ) -> tuple[list[Person], str]:
         if masked:

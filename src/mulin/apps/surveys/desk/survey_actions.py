@@ -36,7 +36,7 @@ def _build_question_actions(request: Request, one: Survey) -> dict[str, Action]:
             number=number, question=key, texts=form.get_corrected_texts(), by=by, now=timezone.now()
         )
 
-    def build_wording_form(*sent: object) -> TypoCorrectionForm:
+    def build_typo_correction_form(*sent: object) -> TypoCorrectionForm:
         if asked is None:
             raise Http404
         return TypoCorrectionForm(*sent[:1], asked=asked)
@@ -69,7 +69,7 @@ def _build_question_actions(request: Request, one: Survey) -> dict[str, Action]:
         "wording": Action(
             _("更正错别字"),
             correct_typos,
-            build_wording_form,
+            build_typo_correction_form,
             offered=one.state == Survey.State.OPEN and not one.yearly,
             note=_("调查已开始，只能更正错别字。更正前后的文字都记入公开台账。"),
             in_menu=False,
@@ -81,14 +81,14 @@ def _build_plan_actions(request: Request, one: Survey) -> dict[str, Action]:
     number, by = one.thread.number, request.viewer
     planned = {name: getattr(one, name) for name in editing.PLAN_FIELDS} | {"place": one.place_path}
 
-    def save_plan(form: forms.Form) -> None:
+    def save_survey_settings(form: forms.Form) -> None:
         plan = SurveyPlan(**{name: value for name, value in form.cleaned_data.items() if name != "key"})
         editing.update_survey_plan(number=number, plan=plan, by=by, now=timezone.now())
 
     return {
         "edit": Action(
             _("编辑问卷"),
-            save_plan,
+            save_survey_settings,
             partial(SurveyPlanForm, places=Place.objects.filter(pk=one.place_id), initial=planned),
             offered=one.state == Survey.State.DRAFT,
             button=_("保存"),

@@ -129,7 +129,7 @@ def _build_step_actions(request: Request, row: Help, now: datetime) -> dict[str,
     is_late = row.planned_from and to_local_date(now) > compute_recording_deadline(to_local_date(row.planned_from))
     credit_note = _("时长记入志愿者的储蓄卡，此后只能更正。")
 
-    def record_times(form: HelpSlipForm) -> None:
+    def record_help_times(form: HelpSlipForm) -> None:
         (began, ended), data = form.get_start_and_end(), form.cleaned_data
         helping.record_help_given(
             began=began, ended=ended, signed=data["signed"], late_reason=data.get("late_why", ""), **action_kwargs
@@ -149,7 +149,7 @@ def _build_step_actions(request: Request, row: Help, now: datetime) -> dict[str,
     return {
         "given": Action(
             _("登记时长"),
-            record_times,
+            record_help_times,
             with_staff_labels(partial((LateHelpSlipForm if is_late else HelpSlipForm).for_help, row)),
             offered=state == State.PLANNED,
             success="",
@@ -223,11 +223,11 @@ def _build_correction_actions(viewer: Viewer, row: Help, now: datetime) -> dict[
     is_recorded, group = row.state in corrections.RECORDED, _("异议与更正")
     names = {side: getattr(getattr(row, side), "name", "") for side in ("helper", "served")}
 
-    def correct_times(form: HelpTimesForm) -> None:
+    def save_corrected_help_times(form: HelpTimesForm) -> None:
         began, ended = form.get_start_and_end()
         corrections.correct_help_times(began=began, ended=ended, **action_kwargs)
 
-    def correct_people(form: HelpPeopleForm) -> None:
+    def correct_helper_and_recipient(form: HelpPeopleForm) -> None:
         recipient = resolve_person_field(form, "served", viewer) if form.cleaned_data["served"] else None
         corrections.correct_help_people(
             helper=resolve_person_field(form, "helper", viewer), recipient=recipient, **action_kwargs
@@ -256,7 +256,7 @@ def _build_correction_actions(viewer: Viewer, row: Help, now: datetime) -> dict[
         ),
         "correct": Action(
             _("更正时间"),
-            correct_times,
+            save_corrected_help_times,
             with_staff_labels(partial(HelpTimesForm.for_help, row)),
             offered=is_recorded,
             icon="pencil-line",
@@ -265,7 +265,7 @@ def _build_correction_actions(viewer: Viewer, row: Help, now: datetime) -> dict[
         ),
         "people": Action(
             _("更正人员"),
-            correct_people,
+            correct_helper_and_recipient,
             with_staff_labels(partial(HelpPeopleForm, initial=names)),
             offered=is_recorded,
             icon="user-round",

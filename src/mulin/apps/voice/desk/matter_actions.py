@@ -55,7 +55,7 @@ class MatterActions:
         groups = (
             (reminders.STEER, self._build_supervision_actions),
             ("reply", self._build_reply_actions),
-            ("matter.open", self._build_dispatch_actions),
+            ("matter.open", self._build_matter_dispatch_actions),
             ("answer", self._build_acceptance_actions),
             ("owe", self._build_delivery_actions),
             ("answer", self._build_defer_or_decline_actions),
@@ -93,11 +93,11 @@ class MatterActions:
         )
         return with_saved_replies(self.request, wrapped) if name in ACTIONS_WITH_SAVED_REPLIES else wrapped
 
-    def _bind_all_fields(self, action: Callable[..., object]) -> Callable[[Any], object]:
+    def _make_callback_passing_all_fields(self, action: Callable[..., object]) -> Callable[[Any], object]:
         """Return a callback that calls an action with all of a form's fields as keywords."""
         return lambda form: action(**self.kwargs, **form.cleaned_data)
 
-    def _bind_fields(
+    def _make_callback_passing_named_fields(
         self, action: Callable[..., object], *names: str, relayed: bool = False
     ) -> Callable[[Any], object]:
         """Return a callback that calls an action with the named fields; `relayed` adds who in the unit answered."""
@@ -111,12 +111,15 @@ class MatterActions:
 
     def _build_supervision_actions(self) -> Actions:
         live, watched = self.matter.phase in LIVE, bool(getattr(self.matter, "watched", False))
-        follow_up, supervise = partial(Action, group=_("跟进")), self._bind_all_fields(reminders.supervise_matter)
+        follow_up, supervise = (
+            partial(Action, group=_("跟进")),
+            self._make_callback_passing_all_fields(reminders.supervise_matter),
+        )
         note = _("督办要求公开，到检查日期会列入街道的待办。")
         return {
             "urge": follow_up(
                 _("催办"),
-                self._bind_all_fields(reminders.urge_matter_holder),
+                self._make_callback_passing_all_fields(reminders.urge_matter_holder),
                 UrgeForm,
                 offered=live and self.matter.paused_until is None,
                 icon="megaphone",
@@ -128,7 +131,7 @@ class MatterActions:
             "look": follow_up(_("继续督办"), supervise, SuperviseForm, offered=live and watched, icon="eye", note=note),
             "unwatch": follow_up(
                 _("结束督办"),
-                self._bind_all_fields(reminders.end_matter_supervision),
+                self._make_callback_passing_all_fields(reminders.end_matter_supervision),
                 EndSupervisionForm,
                 offered=watched,
                 icon="eye-off",
@@ -138,7 +141,7 @@ class MatterActions:
     def _build_reply_actions(self) -> Actions:
         reply = Action(
             _("答复反映人"),
-            self._bind_fields(unit_actions.reply_to_evaluation, "text", "key"),
+            self._make_callback_passing_named_fields(unit_actions.reply_to_evaluation, "text", "key"),
             build_words_form(_("答复内容（公开）")),
             offered=self.matter.phase != Phase.MERGED,
             note=_("答复公开，反映人打开回执就能看到，不能撤回。"),
@@ -147,7 +150,7 @@ class MatterActions:
         )
         return {"reply": reply}
 
-    def _build_dispatch_actions(self) -> Actions:
+    def _build_matter_dispatch_actions(self) -> Actions:
         matter, follow_up = self.matter, partial(Action, group=_("跟进"))
         steers = matter.phase == Phase.RETURNED and gate.has_permission(self.viewer, reminders.STEER, matter)
 
@@ -159,7 +162,7 @@ class MatterActions:
         return {
             "ask": follow_up(
                 _("重新派单") if matter.phase == Phase.ASKED else _("派单"),
-                self._bind_all_fields(matters.assign_matter_to_unit),
+                self._make_callback_passing_all_fields(matters.assign_matter_to_unit),
                 partial(matter_forms.build_assign_form, matter),
                 offered=matter.phase in {Phase.OPEN, Phase.ASKED} or steers,
                 note=_("派单以后，单位会在自己的页面上看到，反映人会收到通知。办理时限不变。"),
@@ -178,7 +181,7 @@ class MatterActions:
             ),
             "pause": follow_up(
                 _("挂起（暂停计时）"),
-                self._bind_all_fields(deadlines.pause_matter_clock),
+                self._make_callback_passing_all_fields(deadlines.pause_matter_clock),
                 matter_handling.PauseForm,
                 offered=matter.phase in ANSWERING and matter.paused_until is None and not self.is_holder,
                 note=_("理由和日期公开，到期自动恢复计时。"),
@@ -187,7 +190,7 @@ class MatterActions:
             ),
             "resume": follow_up(
                 _("恢复计时"),
-                self._bind_all_fields(deadlines.resume_matter_clock),
+                self._make_callback_passing_all_fields(deadlines.resume_matter_clock),
                 offered=matter.paused_until is not None,
                 note=_("办理时限只顺延已经挂起的天数。"),
                 icon="clock",
@@ -212,7 +215,7 @@ class MatterActions:
         return {
             "accept": unit_action(
                 _("签收"),
-                self._bind_fields(unit_actions.accept_matter, relayed=True),
+                self._make_callback_passing_named_fields(unit_actions.accept_matter, relayed=True),
                 offered=matter.phase == Phase.ASKED,
                 note=_("签收后公开记在这家单位名下，反映人会收到通知，办理时限不变。十分钟内可以撤回。"),
                 icon="check",
@@ -228,7 +231,7 @@ class MatterActions:
             ),
             "call": Action(
                 _("请社区联系反映人"),
-                self._bind_fields(unit_actions.request_call_to_speaker, "text", "key"),
+                self._make_callback_passing_named_fields(unit_actions.request_call_to_speaker, "text", "key"),
                 build_words_form(_("要问反映人什么（不公开）"), _("窗口的社工看得到。")),
                 offered=matter.phase in LIVE,
                 note=_("单位看不到反映人是谁。社区联系以后，会把结果写回来。"),
@@ -267,7 +270,7 @@ class MatterActions:
             ),
             "propose": unit_action(
                 _("申请延期"),
-                self._bind_all_fields(unit_actions.propose_commitment_date),
+                self._make_callback_passing_all_fields(unit_actions.propose_commitment_date),
                 partial(matter_forms.build_extension_form, matter),
                 offered=matter.phase == Phase.PROMISED,
                 note=_("两个日期都公开。社区同意以前，过了原来的日期仍算逾期。"),
@@ -280,7 +283,9 @@ class MatterActions:
         return {
             "plan": unit_action(
                 _("列入计划"),
-                self._bind_fields(unit_actions.set_next_milestone, "text", "due", "key", relayed=True),
+                self._make_callback_passing_named_fields(
+                    unit_actions.set_next_milestone, "text", "due", "key", relayed=True
+                ),
                 partial(matter_forms.build_plan_form, matter),
                 offered=matter.phase in ANSWERING - {Phase.PROMISED},
                 note=_("一时办不了的，写明下一步和日期。内容公开，事项仍算在办。"),
@@ -288,7 +293,7 @@ class MatterActions:
             ),
             "handover": unit_action(
                 _("转派"),
-                self._bind_all_fields(unit_actions.propose_handover),
+                self._make_callback_passing_all_fields(unit_actions.propose_handover),
                 partial(matter_forms.build_handover_form, matter),
                 offered=matter.phase in HANDOVER_PHASES and matter.handover == "",
                 note=_("对方签收以前，仍由原单位负责，办理时限不变。"),
@@ -306,7 +311,7 @@ class MatterActions:
             ),
             "explain": unit_action(
                 _("无法办理"),
-                self._bind_fields(unit_actions.explain_cannot_be_done, "text", "ground"),
+                self._make_callback_passing_named_fields(unit_actions.explain_cannot_be_done, "text", "ground"),
                 matter_handling.ExplainForm,
                 offered=matter.phase in ANSWERING,
                 note=_("原因和依据公开，随后回访反映人；反映人不接受的，提级重办。"),
@@ -349,7 +354,7 @@ class MatterActions:
         return {
             "edit": edit_action(
                 _("编辑标题和说明"),
-                self._bind_all_fields(matters.edit_matter_text),
+                self._make_callback_passing_all_fields(matters.edit_matter_text),
                 partial(matter_forms.build_edit_form, matter),
                 offered=not merged,
                 note=_("这些内容公开，不要写姓名、门牌和电话。"),
@@ -358,7 +363,7 @@ class MatterActions:
             ),
             "category": edit_action(
                 _("修改类别"),
-                self._bind_all_fields(categories.recategorise_matter),
+                self._make_callback_passing_all_fields(categories.recategorise_matter),
                 partial(matter_handling.RecategoriseForm, initial={"category": matter.category}),
                 offered=not merged,
                 icon="layers",
@@ -373,14 +378,14 @@ class MatterActions:
             ),
             "unmerge": edit_action(
                 _("取消合并"),
-                self._bind_all_fields(matter_merging.unmerge_matter),
+                self._make_callback_passing_all_fields(matter_merging.unmerge_matter),
                 matter_handling.PublicReasonForm,
                 offered=merged,
                 icon="split",
             ),
             "split": edit_action(
                 _("拆分"),
-                self._bind_all_fields(matter_merging.split_matter),
+                self._make_callback_passing_all_fields(matter_merging.split_matter),
                 partial(matter_forms.build_split_form, matter),
                 offered=matter.voice_count > 1 and not merged,
                 note=_("勾选的诉求另立一个事项，有自己的编号。"),

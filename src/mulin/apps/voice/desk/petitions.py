@@ -207,7 +207,7 @@ def edit_petition_limits(request: Request) -> HttpResponse:
     """Show the statutory time limits for petitions and let the office set shorter local ones."""
     current = queries.get_petition_limits_on(timezone.localdate())
 
-    def set_limits(form: PetitionLimitsForm) -> None:
+    def save_petition_time_limits(form: PetitionLimitsForm) -> None:
         data, by = form.cleaned_data, request.viewer
         days = rules.PetitionLimits(*(data[name] for name in rules.PetitionLimits._fields))
         actions.set_petition_limits(
@@ -231,7 +231,7 @@ def edit_petition_limits(request: Request) -> HttpResponse:
     )
     action = Action(
         _("设定本地期限"),
-        set_limits,
+        save_petition_time_limits,
         partial(PetitionLimitsForm, initial=current._asdict()),
         note=_("从定的那天起收到的按新的算，以前的不变。"),
         button=_("保存"),

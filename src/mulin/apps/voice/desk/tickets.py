@@ -126,7 +126,7 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
 
 
 def _build_ticket_columns(replies: dict[int, HotlineReply], now: datetime) -> list[Column]:
-    def build_words_cell(voice: Voice) -> Cell:
+    def build_ticket_text_cell(voice: Voice) -> Cell:
         text = Truncator(voice.mask_confidential_caller(voice.words.text)).chars(60) or _("原话已删除")
         tags = ((_("保密"), "plum"),) if voice.confidential else ()
         return Cell(text, href=reverse("voice:voice_desk", args=[voice.thread.number]), tags=tags)
@@ -136,18 +136,18 @@ def _build_ticket_columns(replies: dict[int, HotlineReply], now: datetime) -> li
         status = get_staff_status(matter.phase, matter.outcome) if matter else None
         return Cell(status.label, style=status.style) if status else Cell(voice.staff_state, style="tag")
 
-    def build_due_cell(voice: Voice) -> Cell:
+    def build_ticket_deadline_cell(voice: Voice) -> Cell:
         if voice.replied_at:
             return Cell(_("已回复"), note=format_deadline(voice.ticket_due_at) if voice.ticket_due_at else "")
         return build_deadline_cell(voice.ticket_due_at, now)
 
     return [
-        Column(gettext_lazy("诉求内容"), build_words_cell),
+        Column(gettext_lazy("诉求内容"), build_ticket_text_cell),
         Column(gettext_lazy("工单号"), "ticket", sort="ticket"),
         Column(gettext_lazy("社区"), lambda voice: get_community_title(voice.place_path), sort="place_path"),
         Column(gettext_lazy("状态"), build_state_cell),
         Column(gettext_lazy("交办时间"), "handed_at", sort="handed_at"),
-        Column(gettext_lazy("热线时限"), build_due_cell, sort="ticket_due_at"),
+        Column(gettext_lazy("热线时限"), build_ticket_deadline_cell, sort="ticket_due_at"),
         Column(
             gettext_lazy("回复内容"), lambda voice: voice.mask_confidential_caller(replies[voice.pk].text), shown=False
         ),

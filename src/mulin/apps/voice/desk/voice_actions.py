@@ -104,7 +104,9 @@ class VoiceActions:
         except ValueError:
             return default_url
 
-    def _wrap_triage_step(self, step: Callable[[dict[str, Any]], tuple[str, str]]) -> Callable[[Any], str]:
+    def _wrap_triage_action_with_redirect(
+        self, step: Callable[[dict[str, Any]], tuple[str, str]]
+    ) -> Callable[[Any], str]:
         """Wrap an action that handles a waiting report and returns a success message and a redirect URL."""
 
         def run_and_redirect(form: Any) -> str:
@@ -121,7 +123,7 @@ class VoiceActions:
 
         return run_and_redirect
 
-    def _build_open_form(self, *form_args: Any) -> OpenMatterForm:
+    def _build_new_matter_form(self, *form_args: Any) -> OpenMatterForm:
         voice, today, units = self.voice, to_local_date(self.now), list_units_for_place(self.voice.place_path)
         # The problem's location decides which units are responsible, wherever the speaker lives.
         location_path = voice.spot.path if voice.spot else voice.place_path
@@ -183,7 +185,7 @@ class VoiceActions:
         refer_readers = _("反映人凭回执看得到。会写进公开台账，不要写反映人的名字和门牌。")
         answer = triage_action(
             pgettext("button", "当场答复"),
-            self._wrap_triage_step(self._answer_directly),
+            self._wrap_triage_action_with_redirect(self._answer_directly),
             build_words_form(_("答复内容（不公开）"), _("反映人凭回执看得到。")),
             note=_("答复以后这条诉求就此了结，不能撤回。"),
             icon="message-circle-heart",
@@ -191,7 +193,7 @@ class VoiceActions:
         )
         refer = triage_action(
             _("转外部门"),
-            self._wrap_triage_step(self._refer_elsewhere),
+            self._wrap_triage_action_with_redirect(self._refer_elsewhere),
             build_words_form(_("转到哪里、找谁（不公开）"), refer_readers),
             note=_("用于不归街道管的事。转出以后不再计时。"),
             icon="log-out",
@@ -199,8 +201,8 @@ class VoiceActions:
         return {
             "open": triage_action(
                 _("受理"),
-                self._wrap_triage_step(self._open_matter),
-                self._build_open_form,
+                self._wrap_triage_action_with_redirect(self._open_matter),
+                self._build_new_matter_form,
                 note=_("标题、说明和位置公开；原话和反映人不公开。选了承办单位就同时派单。"),
                 button=_("受理，下一条") if self.following else "",
                 intro="voice/accept_intro.html",
@@ -209,7 +211,7 @@ class VoiceActions:
             ),
             "link": triage_action(
                 _("归入已有事项"),
-                self._wrap_triage_step(self._link_to_matter),
+                self._wrap_triage_action_with_redirect(self._link_to_matter),
                 lambda *form_args: LinkVoiceForm(*form_args, same=self.same),
                 frequent=True,
                 note=_("办理时限按最早的一条算；办结以后也回访这位反映人。"),
@@ -218,7 +220,7 @@ class VoiceActions:
             "answer": with_saved_replies(self.request, answer),
             "elsewhere": triage_action(
                 _("转其他社区"),
-                self._wrap_triage_step(self._transfer_to_community),
+                self._wrap_triage_action_with_redirect(self._transfer_to_community),
                 partial(TransferVoiceForm, communities=list_communities()),
                 note=_("编号和时限不变，由那个社区接着办。"),
                 icon="send",

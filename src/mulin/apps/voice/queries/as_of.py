@@ -109,10 +109,12 @@ def find_overdue_matters_at_each(ends: Sequence[datetime]) -> list[OverdueByThre
     # The entries are read only if some moment is missing from the cache, and then once for all moments.
     together = cache(lambda: _fold_overdue_matters(ends))
 
-    def get_overdue_at(until: datetime) -> OverdueByThread:
+    def get_matters_overdue_at_time(until: datetime) -> OverdueByThread:
         return together()[until]
 
-    return [get_cached_count(partial(get_overdue_at, until), "late with", until, now=until) for until in ends]
+    return [
+        get_cached_count(partial(get_matters_overdue_at_time, until), "late with", until, now=until) for until in ends
+    ]
 
 
 def _fold_overdue_matters(ends: Sequence[datetime]) -> dict[datetime, OverdueByThread]:

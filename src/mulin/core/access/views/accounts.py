@@ -93,7 +93,7 @@ def _build_account_actions(request: Request, row: Login) -> dict[str, Action]:
     def bind_account_action(action: Callable[..., object]) -> Callable[[Any], object]:
         return lambda form: action(row, by=by, now=now, **form.cleaned_data)
 
-    def link_resident(form: ResidentLinkForm) -> None:
+    def link_account_to_resident(form: ResidentLinkForm) -> None:
         person = resolve_person_field(form, "resident", by) if form.cleaned_data["resident"] else None
         actions.link_login_to_resident(row, person=person, by=by, now=now)
 
@@ -109,7 +109,7 @@ def _build_account_actions(request: Request, row: Login) -> dict[str, Action]:
         ),
         "resident": Action(
             _("关联居民档案"),
-            link_resident,
+            link_account_to_resident,
             partial(ResidentLinkForm, initial={"resident": row.owner and row.owner.name}),
             offered=staff,
             note=_("本人也住在本街道的，请关联。此后和本人有关的走访、时长和评价，都要由同事核实。"),

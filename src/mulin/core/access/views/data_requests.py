@@ -187,7 +187,7 @@ def _list_request_history(row: DataRequest) -> list[TimelineItem]:
 
 
 def _build_request_record(row: DataRequest, viewer: Viewer, now: datetime) -> Record:
-    def build_context() -> dict[str, Any]:
+    def build_data_request_context() -> dict[str, Any]:
         wrong, is_open = Correction.from_request(row), row.state == State.OPEN and row.person is not None
         return {
             "row": row,
@@ -211,7 +211,7 @@ def _build_request_record(row: DataRequest, viewer: Viewer, now: datetime) -> Re
         parent=Link(_("资料申请"), reverse("access:requests")),
         template="access/request.html",
         facts="access/request_facts.html",
-        context=build_context,
+        context=build_data_request_context,
     )
 
 

@@ -75,9 +75,11 @@ class SignInBatch:
             self.roll = list(held.meeting.roll.filter(theirs).select_related("person").order_by("pk"))
         people |= {line.person for line in self.roll if line.person}
         names |= {one.name for one in people} | {line.name for line in self.roll}
-        self.seats = self._load_candidate_seats(people, offices, names) if held.state.seats else []
+        self.seats = self._load_matching_attendance_rows(people, offices, names) if held.state.seats else []
 
-    def _load_candidate_seats(self, people: set[Person], offices: list[Office], names: set[str]) -> list[Attendance]:
+    def _load_matching_attendance_rows(
+        self, people: set[Person], offices: list[Office], names: set[str]
+    ) -> list[Attendance]:
         lines = {str(line.uuid) for line in self.roll}
         listed = [name for name, seat in self.held.state.seats.items() if seat.listed in lines]
         first = {clean_typed_name(name)[:1] for name in names}
@@ -108,7 +110,7 @@ class SignInBatch:
         if office is not None and not _is_office_held_at(office, came_at):
             raise Refusal(_("%(name)s 那天不担任这个职务。") % {"name": shown})
         line = line or eligibility.find_office_holder_roll_line(held, office, self.roll)
-        before = self._find_earlier_seat(one, who, line, shown)
+        before = self._find_earlier_sign_in(one, who, line, shown)
         if again:
             return before or require_attendance_row(
                 next((row for row in reversed(self.seats) if row.name == shown), None)
@@ -116,7 +118,7 @@ class SignInBatch:
         if before is not None:
             return self._readmit_attendee(before, shown, came_at)
         if not one.another:
-            self._refuse_namesake(who, line, shown)
+            self._refuse_same_name_sign_in(who, line, shown)
         eligibility.require_voting_eligibility(held, who, sits_as, of_age=one.of_age or line is not None)
         if proxy:
             eligibility.require_proxy_from_household(held, who, proxy, shown)
@@ -138,7 +140,7 @@ class SignInBatch:
             unit=str(unit.uuid) if unit else "",
             came_at=came_at.isoformat(),
             listed=str(line.uuid) if line else "",
-            with_seat=self._find_household_seat(who),
+            with_seat=self._find_household_first_sign_in(who),
             proxy=str(proxy) if proxy else "",
         )
         self.seats.append(row)
@@ -170,7 +172,7 @@ class SignInBatch:
         taken = any(seat.listed == str(rows[0].uuid) for seat in self.held.state.sitting_seats.values())
         return None if taken and person else rows[0]
 
-    def _refuse_namesake(self, who: Person | None, line: Listed | None, name: str) -> None:
+    def _refuse_same_name_sign_in(self, who: Person | None, line: Listed | None, name: str) -> None:
         """Refuse a sign-in that may duplicate another of the same name, one as a resident and one not."""
         key = build_name_key(name)
         for row in self.seats:
@@ -181,7 +183,7 @@ class SignInBatch:
                 )
                 raise Namesake(said % {"name": name, "capacity": row.get_capacity_display()}, row)
 
-    def _find_earlier_seat(
+    def _find_earlier_sign_in(
         self, one: SignInLine, who: Person | None, line: Listed | None, name: str
     ) -> Attendance | None:
         """Find an attendee's earlier sign-in at this sitting; a person known only by name is matched by name."""
@@ -215,7 +217,7 @@ class SignInBatch:
         self.apply_seat_event(row, "came_back", at=at.isoformat())
         return row
 
-    def _find_household_seat(self, who: Person | None) -> str:
+    def _find_household_first_sign_in(self, who: Person | None) -> str:
         """Return the seat of the first arrival from the same flat, where each household has one vote."""
         if who is None or not self.by_household or who.place.kind != Kind.DOOR:
             return ""

@@ -54,7 +54,7 @@ def edit_agenda_item(request: Request, number: str, order: int) -> HttpResponse:
             return redirect("meetings:keep", number)
         raise Http404
 
-    def save_change(form: forms.Form) -> None:
+    def save_agenda_item_change(form: forms.Form) -> None:
         act = actions.remove_agenda_item if striking else actions.correct_agenda_item
         act(number=number, order=order, by=by, now=now, **form.cleaned_data)
         if state.notices:
@@ -63,12 +63,17 @@ def edit_agenda_item(request: Request, number: str, order: int) -> HttpResponse:
     if striking:
         note = _("原因会公开。只为这项议题邀请的人会收到不必参会的通知。")
         action = Action(
-            _("删除议题"), save_change, RemoveAgendaItemForm, note=note, success=_("议题已删除。"), intro=ITEM_INTRO
+            _("删除议题"),
+            save_agenda_item_change,
+            RemoveAgendaItemForm,
+            note=note,
+            success=_("议题已删除。"),
+            intro=ITEM_INTRO,
         )
     else:
         form = partial(AgendaItemForm, procedure=bool(row.procedure), initial=vars(item))
         note = _("修改前后的内容都会留在公开台账。")
-        action = Action(_("修改议题"), save_change, form, note=note, button=_("保存"), intro=ITEM_INTRO)
+        action = Action(_("修改议题"), save_agenda_item_change, form, note=note, button=_("保存"), intro=ITEM_INTRO)
     return serve_action(request, build_meeting_subject(row, lambda: {"item": item, "striking": striking}), action)
 
 
@@ -80,12 +85,12 @@ def upload_item_material(request: Request, number: str, order: int) -> HttpRespo
     if order not in state.items:
         raise Http404
 
-    def save_material(form: MaterialForm) -> None:
+    def save_agenda_material(form: MaterialForm) -> None:
         file = form.cleaned_data.pop("file")
         files = [file.read()] if file else []
         actions.publish_item_material(number=number, order=order, files=files, by=by, now=now, **form.cleaned_data)
 
-    def build_context() -> dict[str, Any]:
+    def build_material_page_context() -> dict[str, Any]:
         return {
             "item": state.items[order],
             "late": state.material_by is not None and to_local_date(now) > state.material_by,
@@ -94,7 +99,7 @@ def upload_item_material(request: Request, number: str, order: int) -> HttpRespo
 
     action = Action(
         _("发送材料"),
-        save_material,
+        save_agenda_material,
         MaterialForm,
         note=_("说明和文件会在会议的公开页面上发布。"),
         success=_("材料已发布。"),
@@ -102,7 +107,7 @@ def upload_item_material(request: Request, number: str, order: int) -> HttpRespo
         draft=f"material-{number}-{order}",
     )
     return serve_action(
-        request, build_meeting_subject(row, build_context, facts="meetings/material_facts.html"), action
+        request, build_meeting_subject(row, build_material_page_context, facts="meetings/material_facts.html"), action
     )
 
 
@@ -111,13 +116,13 @@ def enter_notice_posting(request: Request, number: str) -> HttpResponse:
     """Show and handle the form that records when and where a meeting's notice was posted, with a photo."""
     row, by, now = get_managed_meeting_or_404(request, number), request.viewer, timezone.now()
 
-    def save_posting(form: NoticePostedForm) -> None:
+    def save_notice_posting(form: NoticePostedForm) -> None:
         photo = form.cleaned_data.pop("photo")
         actions.record_notice_posted(
             number=number, photo=photo.read() if photo else None, by=by, now=now, **form.cleaned_data
         )
 
-    def build_context() -> dict[str, Any]:
+    def build_notice_page_context() -> dict[str, Any]:
         plan = queries.build_meeting_progress(row, now=now)
         photos = {one.sha256: one for one in row.thread.attachments.filter(role=NOTICE)}
         return {
@@ -128,11 +133,13 @@ def enter_notice_posting(request: Request, number: str) -> HttpResponse:
 
     action = Action(
         _("张贴通知"),
-        save_posting,
+        save_notice_posting,
         partial(NoticePostedForm, initial={"posted_at": now}),
         note=_("张贴的时间、位置和照片会公开。通知期从张贴当天算起。"),
         success=_("已登记张贴。"),
         button=_("登记张贴"),
         intro="meetings/notice_intro.html",
     )
-    return serve_action(request, build_meeting_subject(row, build_context, facts="meetings/notice_facts.html"), action)
+    return serve_action(
+        request, build_meeting_subject(row, build_notice_page_context, facts="meetings/notice_facts.html"), action
+    )

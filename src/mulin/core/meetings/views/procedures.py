@@ -123,7 +123,7 @@ def _serve_procedure_form(request: Request, one: Any, place: Place | None) -> Ht
     now, by, kept = timezone.now(), request.viewer, rule_kinds.get_rule_kind(one.code).kept
     query = f"?place={place.code}" if place else ""
 
-    def save_procedure_figures(form: ProcedureForm) -> None:
+    def save_procedure_rule_values(form: ProcedureForm) -> None:
         data = form.cleaned_data
         how: dict[str, Any] = {"figures": form.figures(), "starts_on": data["starts_on"], "source": data["source"]}
         if place:
@@ -140,7 +140,7 @@ def _serve_procedure_form(request: Request, one: Any, place: Place | None) -> Ht
     )
     action = Action(
         _("修改规程"),
-        save_procedure_figures,
+        save_procedure_rule_values,
         partial(ProcedureForm, procedure=one, initial={"starts_on": max(one.starts_on, to_local_date(now))}),
         note=kept or _("修改内容和依据会公开。已安排的会议仍按原规程。"),
         button=_("保存并公布"),

@@ -148,7 +148,7 @@ def _build_name_cell(line: Listed) -> Cell:
 
 
 def _build_roll_columns(row: Meeting, viewer: Viewer) -> list[Column]:
-    def build_line_url(name: str, line: Listed) -> str:
+    def build_roll_line_url(name: str, line: Listed) -> str:
         return reverse(name, args=[row.thread.number, line.uuid])
 
     return [
@@ -161,14 +161,14 @@ def _build_roll_columns(row: Meeting, viewer: Viewer) -> list[Column]:
         Column(
             _("公布姓名"),
             lambda line: Cell(
-                _("公布") if line.named else _("不公布"), href=build_line_url("meetings:publish_name", line)
+                _("公布") if line.named else _("不公布"), href=build_roll_line_url("meetings:publish_name", line)
             ),
             sort="named",
         ),
         Column(_("电话"), lambda line: build_call_cell(line.person, viewer)),
         Column(
             _("操作"),
-            lambda line: Cell(_("移出名单"), href=build_line_url("meetings:strike_off", line)),
+            lambda line: Cell(_("移出名单"), href=build_roll_line_url("meetings:strike_off", line)),
             shown=row.state in EDITABLE_STATES,
         ),
     ]

@@ -68,7 +68,7 @@ class AliyunSms(FittingGateway):
         mobile = MOBILE.fullmatch(re.sub(r"[ -]", "", message.to))
         if mobile is None:
             raise UndeliverableError("not a mobile number")
-        if message.retry and self._was_sent(mobile[1], message.key):
+        if message.retry and self._was_sms_already_sent(mobile[1], message.key):
             return
         code, values = self.fill(message)
         self._call_aliyun_api(
@@ -80,7 +80,7 @@ class AliyunSms(FittingGateway):
             OutId=message.key,
         )
 
-    def _was_sent(self, phone: str, key: str) -> bool:
+    def _was_sms_already_sent(self, phone: str, key: str) -> bool:
         """Return whether the provider's records show this message as sent today or yesterday.
 
         SendSms is not idempotent, and a retry may come the next morning.

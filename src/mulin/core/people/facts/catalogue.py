@@ -213,17 +213,17 @@ def register_fact_source(prefix: str, source: Callable[[], Iterable[Fact]]) -> N
 def list_facts(viewer: Viewer, path: str = "") -> list[Fact]:
     """Return the resident attributes that the viewer may read anywhere, or in communities at or below a path."""
 
-    def paths_overlap(one: str, other: str) -> bool:
+    def place_paths_overlap(one: str, other: str) -> bool:
         return one.startswith(other) or other.startswith(one)
 
-    def is_readable(fact: Fact) -> bool:
+    def may_read_attribute(fact: Fact) -> bool:
         paths = (grant.path for grant in viewer.grants if grant.verb == (fact.verb or "people.read"))
-        return paths_overlap(fact.place_path, path) and any(
-            paths_overlap(one, path) and paths_overlap(one, fact.place_path) for one in paths
+        return place_paths_overlap(fact.place_path, path) and any(
+            place_paths_overlap(one, path) and place_paths_overlap(one, fact.place_path) for one in paths
         )
 
     found = [*_facts.values(), *(fact for source in _sources.values() for fact in source())]
-    return list(filter(is_readable, found))
+    return list(filter(may_read_attribute, found))
 
 
 def get_facts(keys: Iterable[str]) -> dict[str, Fact]:

@@ -62,12 +62,12 @@ def build_range_criterion(
     """Build a range filter criterion for a number or date column, in which NULL means unknown."""
     missing = Q((f"{column}__isnull", True))
 
-    def build_range_match(value: str, _reading: FactContext) -> ConditionMatch:
+    def build_range_condition(value: str, _reading: FactContext) -> ConditionMatch:
         span = read(value)
         return ConditionMatch(build_range_filter(column, *span), missing) if span else ConditionMatch(missing)
 
     return Criterion(
-        build_range_match, lambda value, _reading: _("不详") if value == UNKNOWN else describe_range(read(value))
+        build_range_condition, lambda value, _reading: _("不详") if value == UNKNOWN else describe_range(read(value))
     )
 
 
@@ -86,11 +86,11 @@ def build_choice_criterion(column: str, choices: Sequence[FactChoice]) -> Criter
 def build_flag_criterion(listed: Callable[[FactContext], ConditionMatch]) -> Criterion:
     """Build a filter for an attribute of which only a yes is stored (a membership); "no" means not recorded."""
 
-    def build_flag_match(value: str, reading: FactContext) -> ConditionMatch:
+    def build_yes_no_condition(value: str, reading: FactContext) -> ConditionMatch:
         found = listed(reading)
         return found if value == YES else ConditionMatch(~found.yes & ~found.unknown, found.unknown)
 
-    def describe_flag(value: str, _reading: FactContext) -> Text:
+    def describe_yes_no_value(value: str, _reading: FactContext) -> Text:
         return {YES: _("是"), NO: _("未登记")}.get(value, "")
 
-    return Criterion(build_flag_match, describe_flag, (YES, NO))
+    return Criterion(build_yes_no_condition, describe_yes_no_value, (YES, NO))

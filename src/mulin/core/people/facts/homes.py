@@ -71,10 +71,10 @@ def _build_place_criterion(*kinds: str) -> Criterion:
         kind, title = reading.load_once(_load_visible_places).get(path, ("", ""))
         return title if kind in kinds else ""
 
-    def build_place_match(path: str, _reading: FactContext) -> ConditionMatch:
+    def build_lives_in_place_condition(path: str, _reading: FactContext) -> ConditionMatch:
         return ConditionMatch(Q(place_path__below=path), Q(place_path__in=list_path_prefixes(path)[1:-1]))
 
-    return Criterion(build_place_match, describe_place)
+    return Criterion(build_lives_in_place_condition, describe_place)
 
 
 def load_grid_labels(reading: FactContext) -> dict[str, str]:

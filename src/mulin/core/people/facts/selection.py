@@ -184,12 +184,12 @@ class SelectionResult:
     conditions: list[CheckedCondition]
 
     @cached_property
-    def _matches(self) -> list[ConditionMatch]:
+    def _condition_filters(self) -> list[ConditionMatch]:
         return [condition.match(self.reading) for condition in self.conditions]
 
     @cached_property
-    def _met(self) -> QuerySet[Person]:
-        return self.among.filter(*(match.yes for match in self._matches))
+    def _people_meeting_conditions(self) -> QuerySet[Person]:
+        return self.among.filter(*(match.yes for match in self._condition_filters))
 
     def _log_sensitive_access(self, rows: QuerySet[Person]) -> QuerySet[Person]:
         viewer = self.reading.viewer
@@ -202,20 +202,22 @@ class SelectionResult:
     @cached_property
     def people(self) -> QuerySet[Person]:
         """The people who meet every condition, unordered."""
-        return self._log_sensitive_access(self._doubtful if self.selection.uncounted else self._met)
+        return self._log_sensitive_access(
+            self._people_lacking_data if self.selection.uncounted else self._people_meeting_conditions
+        )
 
     @cached_property
     def uncounted(self) -> QuerySet[Person]:
         """The people who fail no condition but lack the data for at least one."""
-        return self.among.none() if self.selection.uncounted else self._log_sensitive_access(self._doubtful)
+        return self.among.none() if self.selection.uncounted else self._log_sensitive_access(self._people_lacking_data)
 
     @cached_property
-    def _doubtful(self) -> QuerySet[Person]:
+    def _people_lacking_data(self) -> QuerySet[Person]:
         if not self.conditions:
             return self.among.none()
-        possible = reduce(and_, (match.yes | match.unknown for match in self._matches), EVERYBODY)
-        doubtful = reduce(or_, (match.unknown for match in self._matches))
-        return self.among.filter(doubtful, possible).exclude(pk__in=self._met.values("pk"))
+        possible = reduce(and_, (match.yes | match.unknown for match in self._condition_filters), EVERYBODY)
+        doubtful = reduce(or_, (match.unknown for match in self._condition_filters))
+        return self.among.filter(doubtful, possible).exclude(pk__in=self._people_meeting_conditions.values("pk"))
 
     def count(self, *, households: bool = False) -> SelectionCount:
         """Count the selected people, or their households; a person without a door is in no household."""

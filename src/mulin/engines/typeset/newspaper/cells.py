@@ -173,10 +173,13 @@ class CellLayouts:
                     sketch
                     for air in (0, 1)
                     for shape in shapes
-                    if (sketch := self._allocate_body_rows(self.items[index], columns, body - air, air, shape))
+                    if (
+                        sketch := self._allocate_rows_below_headline(self.items[index], columns, body - air, air, shape)
+                    )
                 ]
                 poured = (
-                    self._flow_text_into_sketch(self.items[index], columns, body, sketch) for sketch in sorted(sketches)
+                    self._flow_text_into_balanced_columns(self.items[index], columns, body, sketch)
+                    for sketch in sorted(sketches)
                 )
                 if plan := next(filter(None, poured), None):
                     found[height] = plan
@@ -202,7 +205,7 @@ class CellLayouts:
                 shapes.append((across, math.ceil(least), math.floor(most)))
         return shapes
 
-    def _allocate_body_rows(
+    def _allocate_rows_below_headline(
         self, item: StoryPart, columns: int, body: int, air: int, shape: tuple[int, int, int]
     ) -> CellSketch | None:
         """Allocate the rows below a headline: text first, then the tallest possible photo, then a filler."""
@@ -223,7 +226,7 @@ class CellLayouts:
             EMPTY_LINE_COST * max(0, spare - item.headings)
             + TIGHT_HEADING_COST * max(0, item.headings - spare)
             + APPEARANCE_COST * air
-            + self._compute_appearance_penalty(item, columns, body - filler, across)
+            + self._compute_story_shape_penalty(item, columns, body - filler, across)
             + 3
             * APPEARANCE_COST
             * max(0, rows - MAX_PHOTO_ROWS)
@@ -232,7 +235,9 @@ class CellLayouts:
         cost += FILLER_BOX_COST + FILLER_LINE_COST * filler * columns if filler else 0
         return CellSketch(cost, air, across, rows, filler, spare)
 
-    def _flow_text_into_sketch(self, item: StoryPart, columns: int, body: int, sketch: CellSketch) -> CellPlan | None:
+    def _flow_text_into_balanced_columns(
+        self, item: StoryPart, columns: int, body: int, sketch: CellSketch
+    ) -> CellPlan | None:
         """Flow the text into balanced columns; spare lines go above headings first, then to the last columns."""
         cost, air, across, rows, filler, spare = sketch
         rooms = [body - air - filler - (rows if column >= columns - across else 0) for column in range(columns)]
@@ -255,7 +260,7 @@ class CellLayouts:
             feet[column] = row + len(run.lines)
         return sum(rooms) - sum(feet)
 
-    def _compute_appearance_penalty(self, item: StoryPart, columns: int, body: int, across: int) -> int:
+    def _compute_story_shape_penalty(self, item: StoryPart, columns: int, body: int, across: int) -> int:
         """Return the penalty for a width that ill suits a story's priority or photo, or for extreme column lengths."""
         weight = item.story.priority
         wider = columns - get_preferred_columns(weight)

@@ -159,21 +159,21 @@ def break_headline(
         return sums[end] - sums[start] - gaps[start] - (HALF if title[end - 1] in CLOSING else 0)
 
     @cache
-    def find_best_breaks(start: int, left: int) -> tuple[int, int, tuple[str, ...]] | None:
+    def find_best_line_breaks(start: int, left: int) -> tuple[int, int, tuple[str, ...]] | None:
         if measure_line_width(start, len(title)) <= room:
             return 0, 0, (title[start:].strip(),)
         found = None
         for end in range(start + 1, len(title)) if left > 1 else ():
             if measure_line_width(start, end) > room:
                 break
-            if after := find_best_breaks(end, left - 1):
+            if after := find_best_line_breaks(end, left - 1):
                 seam = seams.compute_break_cost(title, end)
                 uneven = abs(measure_line_width(start, end) - sums[-1] // most) // 200
                 cost = (after[0] + seam + uneven, max(seam, after[1]), (title[start:end].strip(), *after[2]))
                 found = cost if found is None else min(found, cost)
         return found
 
-    made = find_best_breaks(0, most)
+    made = find_best_line_breaks(0, most)
     return None if made is None else (made[1], made[2])
 
 

@@ -49,7 +49,7 @@ def fit_to_fewest_pages(
     """
     book = book or FontBook.of_machine()
 
-    def try_layout(pages: int, measure: int, nodes: int = TRIAL_NODE_BUDGET) -> Layout:
+    def try_newspaper_layout(pages: int, measure: int, nodes: int = TRIAL_NODE_BUDGET) -> Layout:
         grid = enlarge_grid(A3, measure)
         return fit_stories_to_pages(
             items, pages, grid, pins=pins, seed=seed, node_budget=nodes, fillers=fillers, book=book
@@ -59,14 +59,14 @@ def fit_to_fewest_pages(
     enough = [pages for pages in choices if pages >= least and pages * MOST_ON_A_PAGE >= len(items)] or choices[-1:]
     layouts = []
     for pages in enough:
-        layouts.append(try_layout(pages, A3.measure))
+        layouts.append(try_newspaper_layout(pages, A3.measure))
         if len(layouts[-1].dropped) <= len(items) // DROP_ONE_IN:
             break
     best = min(layouts, key=lambda layout: len(layout.dropped))
     for measure in LARGER_PRINT_MEASURES:
-        other = try_layout(len(best.pages), measure)
+        other = try_newspaper_layout(len(best.pages), measure)
         if len(other.dropped) > len(best.dropped):
             break
         if other.white_percent <= max(FULL_PAGE_WHITE_PERCENT, best.white_percent):
             best = other
-    return try_layout(len(best.pages), best.grid.measure, node_budget)
+    return try_newspaper_layout(len(best.pages), best.grid.measure, node_budget)

@@ -118,7 +118,7 @@ class PageSolver:
             self._strip[low : high + 1] = FILLER_BOX_COST + COLUMNS * FILLER_LINE_COST * np.arange(low, high + 1)
         self.nodes = 0
 
-    def _stack_costs(self, above: CostsByHeight, below: CostsByHeight) -> CostsByHeight:
+    def _combine_stacked_story_costs(self, above: CostsByHeight, below: CostsByHeight) -> CostsByHeight:
         """Return, for every total height, the least cost of stacking one block above another."""
         self.nodes += 1
         heights = np.flatnonzero(below < IMPOSSIBLE_COST)
@@ -129,19 +129,21 @@ class PageSolver:
         )
         return joined
 
-    def _get_column_costs(self, width: int, pieces: tuple[int, ...]) -> CostsByHeight:
+    def _get_column_layout_costs(self, width: int, pieces: tuple[int, ...]) -> CostsByHeight:
         if len(pieces) == 1:
             return self._cells.get_costs_by_height(pieces[0], width)
         if (width, pieces) not in self._stacks:
             above, below = (self._cells.get_costs_by_height(piece, width) for piece in pieces)
-            self._stacks[width, pieces] = self._stack_costs(above, below)
+            self._stacks[width, pieces] = self._combine_stacked_story_costs(above, below)
         return self._stacks[width, pieces]
 
-    def _get_band_costs(self, band: tuple[int, ...]) -> tuple[CostsByHeight, tuple[CostsByHeight, ...]]:
+    def _get_story_row_layout_costs(self, band: tuple[int, ...]) -> tuple[CostsByHeight, tuple[CostsByHeight, ...]]:
         if band not in self._bands:
             ways = []
             for way in list_band_arrangements(band):
-                total = np.minimum(sum(self._get_column_costs(width, pieces) for width, pieces in way), IMPOSSIBLE_COST)
+                total = np.minimum(
+                    sum(self._get_column_layout_costs(width, pieces) for width, pieces in way), IMPOSSIBLE_COST
+                )
                 ways.append(total + (SINGLE_STORY_BAND_COST if len(band) == 1 else 0))
             self._bands[band] = np.minimum.reduce(ways), tuple(ways)
         return self._bands[band]
@@ -156,10 +158,10 @@ class PageSolver:
     def solve(self, rows: int, pieces: tuple[int, ...]) -> SolvedPage:
         """Return the cheapest layout of a page with the given rows and stories (most important first)."""
         if (rows, pieces) not in self._solved:
-            self._solved[rows, pieces] = self._solve_by_subset_dp(rows + GAP, pieces)
+            self._solved[rows, pieces] = self._solve_page_by_dynamic_programming(rows + GAP, pieces)
         return self._solved[rows, pieces]
 
-    def _solve_by_subset_dp(self, size: int, pieces: tuple[int, ...]) -> SolvedPage:
+    def _solve_page_by_dynamic_programming(self, size: int, pieces: tuple[int, ...]) -> SolvedPage:
         whole = (1 << len(pieces)) - 1
         start = np.full(len(self._strip), IMPOSSIBLE_COST, dtype=np.int64)
         start[0] = 0
@@ -171,9 +173,9 @@ class PageSolver:
             here = costs[placed]
             for after, places in list_band_transitions(len(pieces))[placed]:
                 band = tuple(pieces[place] for place in places)
-                below = self._get_band_costs(band)[0]
+                below = self._get_story_row_layout_costs(band)[0]
                 if below.min() < IMPOSSIBLE_COST:
-                    reached = self._stack_costs(here, below)
+                    reached = self._combine_stacked_story_costs(here, below)
                     costs[after] = np.minimum(costs[after], reached) if after in costs else reached
                     came.setdefault(after, []).append((placed, band))
             first = list_band_transitions(len(pieces))[placed][0][1][0]
@@ -185,9 +187,11 @@ class PageSolver:
             came.setdefault(after, []).append((placed, ()))
         ends = costs[whole][size::-1] + self._strip[: size + 1]
         strip = int(ends.argmin())
-        return self._trace_back_page(costs, came, pieces, (int(ends[strip]), whole, size - strip, strip))
+        return self._reconstruct_cheapest_page_layout(
+            costs, came, pieces, (int(ends[strip]), whole, size - strip, strip)
+        )
 
-    def _trace_back_page(
+    def _reconstruct_cheapest_page_layout(
         self,
         costs: dict[int, CostsByHeight],
         came: dict[int, list[tuple[int, tuple[int, ...]]]],
@@ -199,9 +203,9 @@ class PageSolver:
         bands: list[Band] = []
         out: list[int] = []
         while placed:
-            before, band, height = self._find_previous_step(costs, came, pieces, placed, row)
+            before, band, height = self._find_previous_layout_step(costs, came, pieces, placed, row)
             if band:
-                ways = self._get_band_costs(band)[1]
+                ways = self._get_story_row_layout_costs(band)[1]
                 way = min(range(len(ways)), key=lambda index: int(ways[index][height]))
                 bands.append(Band(list_band_arrangements(band)[way], height))
             else:
@@ -209,7 +213,7 @@ class PageSolver:
             placed, row = before, row - height
         return SolvedPage(total, tuple(reversed(bands)), tuple(out), strip)
 
-    def _find_previous_step(
+    def _find_previous_layout_step(
         self,
         costs: dict[int, CostsByHeight],
         came: dict[int, list[tuple[int, tuple[int, ...]]]],
@@ -223,7 +227,7 @@ class PageSolver:
                 if costs[before][row] + self.get_omission_cost(gone) == costs[placed][row]:
                     return before, band, 0
                 continue
-            sums = costs[before][row::-1] + self._get_band_costs(band)[0][: row + 1]
+            sums = costs[before][row::-1] + self._get_story_row_layout_costs(band)[0][: row + 1]
             height = int(sums.argmin())
             if sums[height] == costs[placed][row]:
                 return before, band, height

@@ -22,7 +22,7 @@ class PageAssignmentSearch:
     def __init__(self, cells: CellLayouts, pages: PageSolver, rows: Sequence[int], pinned: Mapping[int, int]) -> None:
         self.cells, self.pages, self._rows, self._pinned = cells, pages, rows, pinned
         self._rank = sorted(range(len(cells.items)), key=self._get_importance_sort_key)
-        self._homes = self._assign_section_pages()
+        self._homes = self._assign_pages_to_news_sections()
         self._place = [UNPLACED] * len(cells.items)
         free = [row * COLUMNS for row in rows]
         for piece in sorted(self._rank, key=lambda piece: (piece not in pinned, not cells.items[piece].story.must)):
@@ -35,17 +35,19 @@ class PageAssignmentSearch:
         story = self.cells.items[piece].story
         return -story.priority, not story.must, piece
 
-    def _assign_section_pages(self) -> dict[str, int]:
+    def _assign_pages_to_news_sections(self) -> dict[str, int]:
         names = dict.fromkeys(item.story.section for item in self.cells.items if item.story.section)
         inner = max(1, len(self._rows) - 1)
         return {name: (1 + order % inner) % len(self._rows) for order, name in enumerate(names)}
 
     def estimate_story_area(self, piece: int) -> int:
         """Return the area, in lines of one column, that a story takes at its best size with headline and photo."""
-        tries = [(int(costs.min()), int(costs.argmin()) * width) for width, costs in self._list_costs_by_width(piece)]
+        tries = [
+            (int(costs.min()), int(costs.argmin()) * width) for width, costs in self._list_story_costs_by_width(piece)
+        ]
         return min(tries)[1]
 
-    def _list_costs_by_width(self, piece: int) -> list[tuple[int, CostsByHeight]]:
+    def _list_story_costs_by_width(self, piece: int) -> list[tuple[int, CostsByHeight]]:
         return [(width, self.cells.get_costs_by_height(piece, width)) for width in range(1, COLUMNS + 1)]
 
     def _choose_initial_page(self, piece: int, free: Sequence[int]) -> int:
@@ -56,9 +58,9 @@ class PageAssignmentSearch:
         fitting = [page for page in room if free[page] >= area * 0.9]
         if not fitting and must and room:
             return max(room, key=lambda page: free[page])
-        return min(fitting, key=lambda page: (self._get_misplacement_cost(piece, page), -free[page]), default=UNPLACED)
+        return min(fitting, key=lambda page: (self._get_wrong_page_penalty(piece, page), -free[page]), default=UNPLACED)
 
-    def _get_misplacement_cost(self, piece: int, page: int) -> int:
+    def _get_wrong_page_penalty(self, piece: int, page: int) -> int:
         story = self.cells.items[piece].story
         if story.priority >= 9:
             return BURIED_LEAD_COST if page else 0
@@ -68,15 +70,15 @@ class PageAssignmentSearch:
 
     def get_solved_page(self, number: int) -> SolvedPage:
         """Return the layout of one page under the current assignment of stories."""
-        return self._solve_page(self._place, number)
+        return self._solve_page_layout(self._place, number)
 
-    def _solve_page(self, place: Sequence[int], number: int) -> SolvedPage:
+    def _solve_page_layout(self, place: Sequence[int], number: int) -> SolvedPage:
         return self.pages.solve(self._rows[number], tuple(piece for piece in self._rank if place[piece] == number))
 
     def _compute_total_cost(self, place: Sequence[int]) -> int:
         waiting = sum(self.pages.get_omission_cost(piece) for piece, page in enumerate(place) if page == UNPLACED)
-        away = sum(self._get_misplacement_cost(piece, page) for piece, page in enumerate(place) if page != UNPLACED)
-        return waiting + away + sum(self._solve_page(place, number).cost for number in range(len(self._rows)))
+        away = sum(self._get_wrong_page_penalty(piece, page) for piece, page in enumerate(place) if page != UNPLACED)
+        return waiting + away + sum(self._solve_page_layout(place, number).cost for number in range(len(self._rows)))
 
     def run(self, chance: random.Random, budget: int) -> None:
         """Try random moves and swaps of stories between pages until the step budget is used."""

@@ -84,7 +84,7 @@ def list_returned_matters(request: HttpRequest) -> HttpResponse:
 def build_bare_matter_view(number: str) -> View:
     """Return a baseline view of one matter with its entries, commitments, photos and voices."""
 
-    def show_bare_matter(request: HttpRequest) -> HttpResponse:  # noqa: ARG001
+    def show_baseline_matter_page(request: HttpRequest) -> HttpResponse:  # noqa: ARG001
         row = Matter.objects.select_related("thread", "holder").get(thread__number=number)
         return _render_bare_page(
             MATTER,
@@ -95,13 +95,13 @@ def build_bare_matter_view(number: str) -> View:
             voices=Voice.objects.filter(links__matter=row).select_related("words"),
         )
 
-    return show_bare_matter
+    return show_baseline_matter_page
 
 
 def build_bare_desk_view(path: str) -> View:
     """Return a baseline view of a community's eight most urgent waiting voices and eight matters."""
 
-    def show_bare_desk(request: HttpRequest) -> HttpResponse:  # noqa: ARG001
+    def show_baseline_desk_page(request: HttpRequest) -> HttpResponse:  # noqa: ARG001
         voices = Voice.objects.filter(state=Voice.State.WAITING, place_path__startswith=path)
         rows = Matter.objects.filter(phase__in=[*LIVE], place_path__startswith=path)
         return HttpResponse(
@@ -111,18 +111,18 @@ def build_bare_desk_view(path: str) -> View:
             ).content
         )
 
-    return show_bare_desk
+    return show_baseline_desk_page
 
 
 def build_bare_unit_view(group: str) -> View:
     """Return a baseline view of the open matters assigned to a unit."""
 
-    def show_bare_unit_matters(request: HttpRequest) -> HttpResponse:
+    def show_baseline_unit_matter_list(request: HttpRequest) -> HttpResponse:
         return _render_matter_page(
             Matter.objects.filter(holder__uuid=group, phase__in=[*LIVE]).order_by("due_at", "pk"), request
         )
 
-    return show_bare_unit_matters
+    return show_baseline_unit_matter_list
 
 
 def list_bare_register_entries(request: HttpRequest) -> HttpResponse:
@@ -134,18 +134,18 @@ def list_bare_register_entries(request: HttpRequest) -> HttpResponse:
 def build_bare_meeting_view(number: str) -> View:
     """Return a baseline view of one meeting with its agenda and attendance."""
 
-    def show_bare_meeting(request: HttpRequest) -> HttpResponse:  # noqa: ARG001
+    def show_baseline_meeting_page(request: HttpRequest) -> HttpResponse:  # noqa: ARG001
         row = Meeting.objects.select_related("thread", "place").get(thread__number=number)
         came = Attendance.objects.filter(meeting=row)
         return _render_bare_page(MEETING, row=row, items=row.agenda.order_by("order"), came=came)
 
-    return show_bare_meeting
+    return show_baseline_meeting_page
 
 
 def build_bare_search_view(path: str, words: str) -> View:
     """Return a baseline view of the matters and people whose title or name contains the words."""
 
-    def show_bare_search_results(request: HttpRequest) -> HttpResponse:  # noqa: ARG001
+    def show_baseline_search_results(request: HttpRequest) -> HttpResponse:  # noqa: ARG001
         rows = Matter.objects.filter(place_path__startswith=path, title__contains=words)
         people = Person.objects.filter(place_path__startswith=path, name__contains=words)
         return HttpResponse(
@@ -155,13 +155,13 @@ def build_bare_search_view(path: str, words: str) -> View:
             + _render_bare_page(PEOPLE, rows=people[:ROWS]).content
         )
 
-    return show_bare_search_results
+    return show_baseline_search_results
 
 
 def build_bare_intake_view(place: Place) -> View:
     """Return a baseline view that inserts a report (voice) without validation, register entry or access check."""
 
-    def insert_bare_voice(request: HttpRequest) -> HttpResponse:
+    def insert_voice_without_validation(request: HttpRequest) -> HttpResponse:
         now = timezone.now()
         words = Sealed.objects.create(text=request.POST["words"])
         face = Thread.objects.create(
@@ -185,7 +185,7 @@ def build_bare_intake_view(place: Place) -> View:
         )
         return HttpResponse(status=302)
 
-    return insert_bare_voice
+    return insert_voice_without_validation
 
 
 def delete_bare_voices() -> None:

@@ -133,7 +133,7 @@ def bench_library(books: int, residents: int) -> Iterator[Figure]:
     def build_page_request(browser: Browser, path: str) -> Callable[[], bytes]:
         return lambda: browser.send_request(path)
 
-    def build_scan_request(path: str, code: str) -> Callable[[], bytes]:
+    def build_barcode_scan_request(path: str, code: str) -> Callable[[], bytes]:
         def submit_barcode() -> bytes:
             desk.cookies.pop("messages", None)  # as the page that follows would have shown them
             return desk.send_request(path, {"code": code})
@@ -147,9 +147,9 @@ def bench_library(books: int, residents: int) -> Iterator[Figure]:
         "find_common", [build_page_request(Browser(), f"/borrow/?q={quote(sign)}") for sign in TITLE_CHARACTERS]
     )
     yield from _bench_requests(
-        "loan", [build_scan_request(lines[turn % len(lines)], copy.barcode) for turn, copy in enumerate(copies)]
+        "loan", [build_barcode_scan_request(lines[turn % len(lines)], copy.barcode) for turn, copy in enumerate(copies)]
     )
     if Loan.objects.filter(copy__in=copies, state=Loan.State.OUT).count() != len(copies):
         raise Missing("有的书没有借出去")
     yield from _bench_requests("line_page", [build_page_request(desk, line) for line in lines])
-    yield from _bench_requests("return", [build_scan_request("/desk/lend/", copy.barcode) for copy in copies])
+    yield from _bench_requests("return", [build_barcode_scan_request("/desk/lend/", copy.barcode) for copy in copies])

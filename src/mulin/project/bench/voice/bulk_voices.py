@@ -70,11 +70,11 @@ class VoiceGenerator:
         """Insert `count` more voices, yielding the number inserted so far after each chunk."""
         for start in range(0, count, CHUNK):
             size = min(CHUNK, count - start)
-            self._insert_chunk(list(islice(self.words, size)))
+            self._insert_batch_of_voices(list(islice(self.words, size)))
             yield start + size
         backfill_matter_rounds(using="default")
 
-    def _issue_next_number(self, code: str, year: int) -> str:
+    def _issue_next_register_number(self, code: str, year: int) -> str:
         row = self.series.get((code, year))
         if row is None:
             row, _new = Series.objects.get_or_create(place_code=code, year=year)
@@ -82,7 +82,7 @@ class VoiceGenerator:
         row.last += 1
         return format_register_number(code, year, row.last)
 
-    def _insert_chunk(self, texts: list[str]) -> None:
+    def _insert_batch_of_voices(self, texts: list[str]) -> None:
         rows: dict[type[Any], list[Any]] = {one: [] for one in (Thread, Sealed, SealKey, Voice, Matter, VoiceLink)}
         self.series.clear()  # others may have taken numbers meanwhile
         with write_to_register(by=SYSTEM, now=self.now) as writer:
@@ -100,7 +100,7 @@ class VoiceGenerator:
     ) -> list[tuple[Thread, EntryData]]:
         quarter = self.chance.choice(self.quarters)
         door, kind = self.chance.choice(quarter.doors), self.chance.choice(VoiceKind.values)
-        number = self._issue_next_number(quarter.code, to_local_date(at).year)
+        number = self._issue_next_register_number(quarter.code, to_local_date(at).year)
         sealed, key = Sealed(text=text), secrets.token_bytes(32)
         state = Voice.State.LINKED if opens else Voice.State.WAITING
         thread = Thread(
@@ -140,13 +140,13 @@ class VoiceGenerator:
         rows[SealKey].append(SealKey(sealed=sealed, secret=key))
         rows[Voice].append(voice)
         if opens:
-            lines.append(self._build_opened_entry(voice, text, quarter))
+            lines.append(self._build_matter_opened_entry(voice, text, quarter))
             matter = self._build_matter(voice, lines, quarter)
             rows[Matter].append(matter)
             rows[VoiceLink].append(VoiceLink(voice=voice, matter=matter, at=at, by=SYSTEM.ref))
         return [(thread, line) for line in lines]
 
-    def _build_opened_entry(self, voice: Voice, text: str, quarter: VoiceSource) -> EntryData:
+    def _build_matter_opened_entry(self, voice: Voice, text: str, quarter: VoiceSource) -> EntryData:
         at, version = voice.recorded_at, self.version
         payload = {
             "title": text.partition("，")[0][:60],

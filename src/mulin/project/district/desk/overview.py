@@ -138,26 +138,35 @@ def _build_overview_export(totals: DistrictTotals, period: Period) -> Iterator[l
         *heads,
     ]
 
-    def list_counts(counts: Counter[str] | None) -> list[object]:
+    def list_case_count_values(counts: Counter[str] | None) -> list[object]:
         return ["" if counts is None else counts[name] for name in EXPORT_HEADINGS]
 
-    def list_sums(sums: Iterator[dict[str, Any] | None]) -> list[object]:
+    def list_indicator_values(sums: Iterator[dict[str, Any] | None]) -> list[object]:
         values = (one[part] if one else None for one, (_figure, part) in zip(sums, columns, strict=True))
         return ["" if value is None else value for value in values]
 
     for row in totals.rows:
         street, state = row.street, "没有数据" if row.counts is None else "旧数据" if row.old else "最新"
         upkeep = [build_nightly_job_cell(street, name).exported for name in ("backup", "verification")]
-        kept = list_sums(one.sent.get(street, {}).get("kept") for one, _part in columns)
+        kept = list_indicator_values(one.sent.get(street, {}).get("kept") for one, _part in columns)
         version = street.last_status.get("version", "")
-        yield [street.name, days, state, street.answered_at or "", *list_counts(row.counts), version, *upkeep, *kept]
+        yield [
+            street.name,
+            days,
+            state,
+            street.answered_at or "",
+            *list_case_count_values(row.counts),
+            version,
+            *upkeep,
+            *kept,
+        ]
     gaps = {
         "缺": totals.lacking,
         "旧数据": totals.old,
         "四个距离缺": [it for it in streets if any(one.sent and it not in one.sent for one in figures)],
     }
     said = "；".join(f"{word}：{'、'.join(it.name for it in some)}" for word, some in gaps.items() if some)
-    counts = list_counts(totals.counts if len(totals.lacking) < len(streets) else None)
+    counts = list_case_count_values(totals.counts if len(totals.lacking) < len(streets) else None)
     yield [
         "合计",
         days,
@@ -167,7 +176,7 @@ def _build_overview_export(totals: DistrictTotals, period: Period) -> Iterator[l
         "",
         "",
         "",
-        *list_sums(one.compute_total() for one, _part in columns),
+        *list_indicator_values(one.compute_total() for one, _part in columns),
     ]
 
 
